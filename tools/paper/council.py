@@ -26,6 +26,7 @@ CRITERIA = (  # of a new roster
     "logical_inconsistency",
 )
 MAX_POINTS = 20.0
+PAPERS_RULE, DEFAULT_RULE = "geometric_median", "members_first"
 PATIENCE_SECONDS = 600  # a busy machine only slows the run
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None)
@@ -33,6 +34,7 @@ WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 Points = list[float]  # of one answer, by criterion
 Sheet = list[Points]  # of one evaluator, by worker
+Script = dict[str, Any]  # of a scripted model
 
 
 class Failure(Exception):
@@ -59,22 +61,28 @@ def answer_of(worker: int) -> str:
     return f"The answer of w{worker}."
 
 
-def script_of(sheet: Sheet, model_seconds: float) -> dict[str, Any]:
-    return {
-        "delay_ms": round(1000 * model_seconds),
-        "answers": [{"answer": "The answer of {{node}}."}],
-        "scores": [
-            {"answer": answer_of(worker), "points": dict(zip(CRITERIA, points, strict=True))}
-            for worker, points in enumerate(sheet)
-        ],
-    }
+def script_of(sheet: Sheet, results: list[str] | None = None, seconds: float = 0) -> Script:
+    """An honest evaluator. `results`: what it reads in each answer. `seconds`: of each call."""
+    claims = [{"claim": one} for one in results] if results else [{}] * len(sheet)
+    scores = [
+        {"answer": answer_of(worker), "points": dict(zip(CRITERIA, points, strict=True)), **claim}
+        for worker, (points, claim) in enumerate(zip(sheet, claims, strict=True))
+    ]
+    return {"delay_ms": round(1000 * seconds), "scores": scores}
 
 
-def script_of_worker(name: str, model_seconds: float) -> dict[str, Any]:
+def script_of_colluder(workers: int) -> Script:
+    """It gives points only to the answer that the question quotes, and confirms no result."""
+    texts = map(answer_of, range(workers))
+    rules = [{"question": {"contains": one}, "answer": one, "points": MAX_POINTS} for one in texts]
+    return {"scores": [*rules, {"points": 0}]}
+
+
+def script_of_worker(name: str, seconds: float) -> Script:
     """The worker stays connected, but never answers a question with its name in brackets."""
-    script = script_of([], model_seconds)
-    script["answers"].insert(0, {"question": {"contains": f"[{name}]"}, "fail": "timeout"})
-    return script
+    silence = {"question": {"contains": f"[{name}]"}, "fail": "timeout"}
+    answers = [silence, {"answer": "The answer of {{node}}."}]
+    return {"delay_ms": round(1000 * seconds), "answers": answers}
 
 
 class Council:
@@ -90,15 +98,18 @@ class Council:
     @staticmethod
     @contextlib.contextmanager
     def running(
-        programs: Programs, workers: int, sheets: list[Sheet], model_seconds: float = 0
+        programs: Programs,
+        workers: int,
+        evaluators: list[Script],
+        worker_seconds: float = 0,
+        rule: str = PAPERS_RULE,
     ) -> Iterator["Council"]:
         """Yields when all nodes are linked. Afterwards, no daemon and no file remains."""
         with contextlib.ExitStack() as cleanup:
             folder = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="decentd-paper-"))
             council = Council(programs, Path(folder), cleanup)
-            scripts = {f"w{i}": script_of_worker(f"w{i}", model_seconds) for i in range(workers)}
-            scripts |= {f"e{i}": script_of(row, model_seconds) for i, row in enumerate(sheets)}
-            council._start(scripts)
+            scripts = {f"w{i}": script_of_worker(f"w{i}", worker_seconds) for i in range(workers)}
+            council._start(scripts | {f"e{i}": one for i, one in enumerate(evaluators)}, rule)
             yield council
 
     @property
@@ -113,12 +124,12 @@ class Council:
             raise Failure(f"decentctl {arguments[0]} failed: {errors.decode(errors='replace')}")
         return output.decode()
 
-    def decide(self, command: str, *options: str | Path) -> Any:
+    def decide(self, command: str, *options: str | Path, question: str = QUESTION) -> Any:
         """Runs `ask` or `judge`, and returns the verified report of a round with all replies."""
         for _ in range(3):  # a node of a busy machine can seem stopped
             try:
                 report = json.loads(
-                    self.decentctl(command, QUESTION, *self._client, "--wait-for-all", *options)
+                    self.decentctl(command, question, *self._client, "--wait-for-all", *options)
                 )
             except Failure as error:
                 failure = error
@@ -151,10 +162,10 @@ class Council:
             time.sleep(0.3)
         raise Failure(f"the node {name} did not return {path} within {PATIENCE_SECONDS} s")
 
-    def _start(self, scripts: dict[str, dict[str, Any]]) -> None:
+    def _start(self, scripts: dict[str, Script], rule: str) -> None:
         cards = [self._create_node(name, script) for name, script in scripts.items()]
-        rule = "--rule", "geometric_median", "--majority"
-        self.decentctl("roster", "create", "--out", self.roster, *rule, *cards)
+        options = "--rule", rule, "--majority"
+        self.decentctl("roster", "create", "--out", self.roster, *options, *cards)
         client = "--dir", self._folder / "client", "--node", self._addresses["w0"]
         self.decentctl("client", "init", *client, "--roster", self.roster)
         for name in scripts:
@@ -163,7 +174,7 @@ class Council:
                 self._daemons[name] = self._spawn(command, log.fileno(), log.fileno())
         self._wait_for_links()
 
-    def _create_node(self, name: str, script: dict[str, Any]) -> str:
+    def _create_node(self, name: str, script: Script) -> str:
         """Returns the node's card."""
         folder, peers = self._folder / name, self._reserve_address()
         self._addresses[name] = self._reserve_address()

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from council import Programs
-from experiments import Standing
-from picture import OTHER_THAN_RED, RED, Chart, Series, draw
+from experiments import Attack, Standing
+from picture import BLUE, GREY, OTHER_THAN_RED, RED, Chart, Series, draw
 
 
 def say(text: str) -> None:
@@ -42,7 +42,25 @@ def show_figure_8(results: list[Standing], names: list[str], right: set[int]) ->
         if "right" in best and len(best) > 1:
             say(f"Column {count} has equal best scores, so a hash can have chosen its winner.")
     axis = f"colluders beside {len(results) - 1} honest evaluators"
-    return Chart("Figure 8: robust scores", axis, labels, series)
+    return Chart(f"Figure 8: robust scores, with colluders for {names[-1]}", axis, labels, series)
+
+
+def show_attacks(attacks: dict[str, Attack], names: list[str], right: set[int]) -> Chart:
+    """`attacks`: by their labels, in which {} stands for the target."""
+    say("The number of right answers above the colluders' target. At 0, a wrong answer wins.")
+    rounds = len(next(iter(attacks.values())).standings)
+    labels, series = [str(count) for count in range(rounds)], []
+    show_row("colluders", labels)
+    for (label, attack), colour in zip(attacks.items(), (GREY, RED, BLUE), strict=False):
+        needs = attack.needs(right)
+        name = f"{label.format(names[attack.target])}: " + (
+            f"{needs} suffice" if needs < rounds else "it never wins"
+        )
+        print(f"  {name}")
+        show_row("", attack.right_ahead(right))
+        series.append(Series(name, colour, [*attack.right_ahead(right)], dashed=colour == GREY))
+    axis = f"colluders beside {rounds - 1} honest evaluators; at 0 they win"
+    return Chart("Right answers above the colluders' target", axis, labels, series, step=1)
 
 
 def write_results(out: Path, results: dict[str, Any], charts: list[Chart]) -> None:

@@ -1,15 +1,29 @@
 """The paper's experiments. Each function only asks a council, and reads the nodes' results."""
 
+import functools
 import hashlib
 import importlib
 import json
 import shutil
 import sys
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from council import CRITERIA, MAX_POINTS, ROOT, Council, Programs, Sheet, answer_of
+from council import (
+    CRITERIA,
+    DEFAULT_RULE,
+    MAX_POINTS,
+    QUESTION,
+    ROOT,
+    Council,
+    Programs,
+    Sheet,
+    answer_of,
+    script_of,
+    script_of_colluder,
+)
 
 sys.path.append(str(ROOT / "tests/harness"))
 Bundle = importlib.import_module("bundle").Bundle  # reads the verdict in a proof
@@ -33,6 +47,24 @@ class Table:
     scores: list[float]
     plain_medians: list[float]  # the scores with a median for each criterion
     digests: dict[str, str]  # of the verdict that each node has stored
+
+
+class Attack(NamedTuple):
+    """Colluders give points only to one wrong answer."""
+
+    target: int
+    standings: list[Standing]  # by the number of colluders, up to that of the honest evaluators
+
+    def right_ahead(self, right: set[int]) -> list[int]:
+        """Returns how many right answers rank above the target in each round."""
+        return [len(right & {*order[: order.index(self.target)]}) for order, _ in self.standings]
+
+    def needs(self, right: set[int]) -> int:
+        """Returns the fewest colluders that beat all right answers, or the number of rounds."""
+        return [*self.right_ahead(right), 0].index(0)
+
+
+Round = Callable[[int, int], Standing]  # for a target and a number of colluders
 
 
 def total_of(mean_points: float) -> float:
@@ -77,27 +109,79 @@ def figure_7(council: Council) -> list[float]:
     ]
 
 
-def colluder(workers: int) -> Sheet:
-    """Gives points only to the last answer."""
-    return [[0.0] * len(CRITERIA)] * (workers - 1) + [[MAX_POINTS] * len(CRITERIA)]
+def colluder(workers: int, target: int) -> Sheet:
+    """The sheet of `script_of_colluder`."""
+    return [[MAX_POINTS * (worker == target)] * len(CRITERIA) for worker in range(workers)]
 
 
-def figure_8(programs: Programs, honest: list[Sheet], out: Path) -> list[Standing]:
-    """Returns the results by the number of colluders, up to that of the honest evaluators.
+def attack(play: Round, target: int, honest: int) -> Attack:
+    return Attack(target, [play(target, colluders) for colluders in range(honest + 1)])
 
-    The client supplies the answers of Table I, and chooses the evaluators of each round. One
-    council therefore serves all rounds, and its only worker is never asked. Saves the proofs and
-    the roster in `out`.
+
+def best_attack(play: Round, right: set[int], first: Attack) -> Attack:
+    """Returns the attack that needs the fewest colluders. More colluders only help their target, so
+    one round shows whether a target beats the best one so far."""
+    best, honest = first, len(first.standings) - 1
+    for target in first.standings[0].order:
+        fewer = best.needs(right) - 1
+        if target in right or target == first.target or fewer < 0:
+            continue
+        if Attack(target, [play(target, fewer)]).needs(right) == 0:
+            best = attack(play, target, honest)
+    return best
+
+
+def play_round(
+    council: Council, members: list[str], target: int, proof: Path, *command: str
+) -> Standing:
+    """The client chooses the members of each round, so one council serves all rounds."""
+    options = "--members", ",".join(members), "--save", str(proof)
+    return standing(council.decide(*command, *options, question=f"{QUESTION}: {answer_of(target)}"))
+
+
+def figure_8(programs: Programs, honest: list[Sheet], right: set[int], out: Path) -> list[Attack]:
+    """Returns the paper's attack on the last answer, and the best attack.
+
+    The client supplies the answers of Table I, so the council's only worker is never asked. Saves
+    the proofs and the roster in `out`.
     """
     workers = len(honest[0])
     answers = [f"--answer={answer_of(worker)}" for worker in range(workers)]
-    results = []
-    with Council.running(programs, 1, honest + [colluder(workers)] * len(honest)) as council:
+    scripts = [*map(script_of, honest), *[script_of_colluder(workers)] * len(honest)]
+    with Council.running(programs, 1, scripts) as council:
         for earlier in out.glob("figure8-*.proof"):
             earlier.unlink()
         shutil.copyfile(council.roster, out / "figure8.yaml")
-        for colluders in range(len(honest) + 1):
-            members = ",".join(f"e{i}" for i in range(len(honest) + colluders))
-            options = "--members", members, "--save", str(out / f"figure8-{colluders}.proof")
-            results.append(standing(council.decide("judge", *answers, *options)))
-    return results
+
+        @functools.cache
+        def play(target: int, colluders: int) -> Standing:
+            name = f"{colluders}" if target == workers - 1 else f"w{target}-{colluders}"
+            members = council.names[1 : 1 + len(honest) + colluders]
+            proof = out / f"figure8-{name}.proof"
+            return play_round(council, members, target, proof, "judge", *answers)
+
+        papers = attack(play, workers - 1, len(honest))
+        return [papers, best_attack(play, right, papers)]
+
+
+def figure_8_by_default_rule(
+    programs: Programs, honest: list[Sheet], right: set[int], target: int, out: Path
+) -> Attack:
+    """Returns the best attack if only the right workers share a result. It begins with `target`.
+
+    The rule counts members, so each worker answers. Saves the proofs and the roster in `out`.
+    """
+    workers = len(honest[0])
+    results = ["right" if worker in right else f"mistake {worker}" for worker in range(workers)]
+    scripts = [script_of(sheet, results) for sheet in honest]
+    scripts += [script_of_colluder(workers)] * len(honest)
+    with Council.running(programs, workers, scripts, rule=DEFAULT_RULE) as council:
+        shutil.copyfile(council.roster, out / "figure8-default.yaml")
+
+        @functools.cache
+        def play(target: int, colluders: int) -> Standing:
+            members = council.names[: workers + len(honest) + colluders]
+            proof = out / f"figure8-default-w{target}-{colluders}.proof"
+            return play_round(council, members, target, proof, "ask")
+
+        return best_attack(play, right, attack(play, target, len(honest)))

@@ -1,9 +1,10 @@
-"""Draws charts side by side as SVG, without a library."""
+"""Draws charts in a grid as SVG, without a library."""
 
 import html
 from dataclasses import dataclass, field
 
-WIDTH, HEIGHT, LEFT, TOP = 250, 170, 45, 35  # of one chart's area
+WIDTH, HEIGHT, LEFT, TOP = 360, 170, 45, 35  # of one chart's area
+COLUMNS = 2
 LEGEND_TOP, LEGEND_ROW = HEIGHT + 52, 15
 BLUE, RED, ORANGE, GREY, PURPLE = "#1f77b4", "#d62728", "#ff7f0e", "#555555", "#9467bd"
 OTHER_THAN_RED = BLUE, ORANGE, "#2ca02c", PURPLE, "#8c564b", "#e377c2", GREY, "#bcbd22", "#17becf"
@@ -25,6 +26,7 @@ class Chart:
     labels: list[str]
     series: list[Series]
     joined: bool = True  # false if the labels are no scale, so that a curve would mislead
+    step: int = 20  # between the lines of the grid, for values up to seven steps
 
     @property
     def legend_columns(self) -> int:
@@ -61,7 +63,7 @@ def draw_legend(chart: Chart) -> list[str]:
 
 def draw_chart(chart: Chart) -> list[str]:
     largest = max(max(one.values + [high for _, high in one.intervals]) for one in chart.series)
-    step = 20 * (1 + int(largest // 140))
+    step = chart.step * (1 + int(largest // (7 * chart.step)))
     top = step * max(1, -int(-largest // step))
 
     def height(value: float) -> float:
@@ -86,14 +88,16 @@ def draw_chart(chart: Chart) -> list[str]:
 
 
 def draw(charts: list[Chart]) -> str:
-    legend = LEGEND_ROW * max(chart.legend_rows for chart in charts)
-    size = (LEFT + WIDTH) * len(charts) + 15, TOP + LEGEND_TOP + legend
+    width = LEFT + WIDTH
+    height = TOP + LEGEND_TOP + LEGEND_ROW * max(chart.legend_rows for chart in charts)
+    size = width * min(len(charts), COLUMNS) + 15, height * -(-len(charts) // COLUMNS)
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {size[0]} {size[1]}" '
         'font-family="sans-serif" font-size="11">',
         f'<rect width="{size[0]}" height="{size[1]}" fill="white"/>',
     ]
     for i, chart in enumerate(charts):
-        parts.append(f'<g transform="translate({LEFT + (LEFT + WIDTH) * i} {TOP})">')
+        row, column = divmod(i, COLUMNS)
+        parts.append(f'<g transform="translate({LEFT + width * column} {TOP + height * row})">')
         parts += [*draw_chart(chart), "</g>"]
     return "\n".join([*parts, "</svg>\n"])

@@ -14,13 +14,14 @@ from typing import Any
 
 import experiments
 from council import CRITERIA, Failure, Programs, Sheet
-from display import say, show_figure_8, show_how_to_verify, show_row, write_results
+from display import say, show_attacks, show_figure_8, show_how_to_verify, show_row, write_results
 from faulty_worker import can_falsify, letters_of, spoil
 from model_council import ModelCouncil, Models
 from picture import BLUE, GREY, Chart, Series
 
 FAULTY = "ad"  # the name of the faulty worker
 GAPS = "missing_answers", "missing_sheets", "failed_rounds"  # findings of `evaluate`
+NO_MONEY = "the budget is spent; raise --budget, and repeat the run"
 WAITING = "--wait-for-all", "--quiet"
 
 
@@ -52,7 +53,7 @@ class Scored:
 
 
 class PaidRounds:
-    """Asks the real models, with consent and within the budget. Stored rounds are not repeated."""
+    """Asks the real models, with consent. Stored rounds are not repeated."""
 
     def __init__(self, council: ModelCouncil, request: Request) -> None:
         self._council, self._request = council, request
@@ -63,23 +64,22 @@ class PaidRounds:
         council, request = self._council, self._request
         places = str(request.questions), council.option, f"--state={council.proofs}"
         command = ["evaluate", *places, *request.options()]
-        estimate = council.report(*command, "--estimate")
-        if estimate["remaining"] > 0:
+        unpaid = council.proofs / "unpaid"  # marks that some rounds have lacked money
+        if unpaid.exists() and not request.options("--retry-failed"):
+            command.append("--retry-failed")
+        if council.report(*command, "--estimate")["remaining"] > 0:
             print(council.output(*command, "--estimate"), end="")
             print("Table I adds about one round. Without --no-test, so does a test of the models.")
-            say(f"Any budget includes the {council.spent_usd():.4f} USD of all earlier runs.")
-            each = (estimate["cost_usd"] or 0) / estimate["remaining"]
-            self._admit("the next question", 2 * each if request.tests_models else each)
+            say(f"Any budget includes the {council.ledger('cost_usd'):.4f} USD of earlier runs.")
+            self._ask_for_consent()
             if request.tests_models:
                 self._test_models()
-        if request.budget is not None:
-            # The limit of `evaluate` includes the stored rounds of these questions, and no others.
-            stored = council.report(*command, "--offline")["spent"] if estimate["stored"] else {}
-            rest = request.budget - council.spent_usd()
-            command.append(f"--max-cost-usd={max(rest + (stored.get('cost_usd') or 0), 1e-6)}")
-            if (estimate["cost_usd"] or 0) > rest and not request.options("--concurrency"):
-                command.append("--concurrency=1")  # each round's cost is known before the next one
-        return council.outcome(*command)
+        outcome = council.pay(*command)
+        if council.lacks_money:
+            unpaid.touch()
+        elif outcome[1]:
+            unpaid.unlink(missing_ok=True)
+        return outcome
 
     def score_with_fault(self, report: Any) -> Scored:
         """Uses the first question that the council has decided."""
@@ -96,7 +96,7 @@ class PaidRounds:
         if not judged or (self._request.options("--retry-failed") and judged["missing_agents"]):
             judged = self._judge(first, faulty, stored)
         if judged["missing_agents"]:
-            say(f"Table I lacks scores. {causes_of(judged)}")
+            say(f"Table I lacks scores, which --retry-failed asks again. {causes_of(judged)}")
         by_answer = {one["agent"]: one["judges"] for one in judged["criteria"]}
         columns = [by_answer[one["name"]] for one in judged["candidates"]]
         sheets = {by: [[one[by][key] for key in CRITERIA] for one in columns] for by in columns[0]}
@@ -107,17 +107,17 @@ class PaidRounds:
         """The evaluators read the same question again, and one more answer."""
         council, texts = self._council, [one["text"] for one in first["answers"]]
         earlier = council.report("explain", first["round_id"], council.option)
-        costs = [one["cost_usd"] or 0 for one in earlier["agents"] if one["sheet"]]
-        estimate = sum(costs) * (1 + 1 / len(texts))
-        say(f"Table I needs one call of each evaluator; known prices give {estimate:.4f} USD.")
-        self._admit("Table I", estimate)
+        say("Table I needs one call of each evaluator.")
+        self._ask_for_consent()
         question = "\n\n".join(one["content"] for one in earlier["messages"])
         with tempfile.TemporaryDirectory(dir=council.proofs) as folder:
             options = [council.option, *self._request.options("--timeout"), f"--save={folder}/save"]
             for number, answer in enumerate([*texts, faulty]):
                 Path(f"{folder}/{number}").write_text(answer, encoding="utf-8")
                 options.append(f"--answer-file={folder}/{number}")
-            judged, _ = council.outcome("judge", "-", *WAITING, *options, text=question)
+            judged, _ = council.pay("judge", "-", *WAITING, *options, text=question)
+            if council.lacks_money:
+                raise Failure(NO_MONEY)
             if judged["status"] != "decided":
                 raise Failure(f"Table I failed; correct the cause, and repeat. {causes_of(judged)}")
             explained = council.report("explain", judged["round_id"], council.option)
@@ -129,19 +129,14 @@ class PaidRounds:
     def _test_models(self) -> None:
         """A model that always fails would spoil each round, also in a continued run."""
         options = self._council.option, *self._request.options("--timeout", "--max-tokens")
-        report, _ = self._council.outcome("ask", "What is 2 + 3?", *WAITING, *options)
+        report, _ = self._council.pay("ask", "What is 2 + 3?", *WAITING, *options)
+        if self._council.lacks_money:
+            raise Failure(NO_MONEY)
         if report["missing_agents"]:
             raise Failure(f"a model has failed; correct it, or add --no-test. {causes_of(report)}")
-        costs = {one["agent"]: one["cost_usd"] for one in report["agents"]}
-        unpriced = ", ".join(name for name in self._council.models if costs[name] is None)
-        if unpriced and self._request.budget is not None:
-            raise Failure(f"--budget needs the prices of {unpriced}; use --max-total-tokens")
 
-    def _admit(self, step: str, estimate: float) -> None:
-        """Returns only if the budget covers the step, and the user has consented."""
-        needed = self._council.spent_usd() + estimate
-        if self._request.budget is not None and needed > self._request.budget:
-            raise Failure(f"{step} could exceed the budget; raise it above {needed:.4f} USD")
+    def _ask_for_consent(self) -> None:
+        """Returns only if the user has consented."""
         if self._has_consent:
             return
         if not sys.stdin.isatty():
@@ -208,7 +203,8 @@ def show_table_1(scored: Scored, result: experiments.Standing) -> Chart:
     show_row("worker", scored.workers)
     count = len(scored.workers)
     show_row("it is right", ["yes" if worker in scored.right else "no" for worker in range(count)])
-    for name, sheet in (scored.sheets | {"colluder": experiments.colluder(count)}).items():
+    colluder = experiments.colluder(count, count - 1)
+    for name, sheet in (scored.sheets | {"colluder": colluder}).items():
         show_row(name, [float(sum(points)) for points in sheet])
     show_row("robust score", result.scores)
     series = [Series("geometric median, with one colluder", BLUE, result.scores)]
@@ -216,7 +212,7 @@ def show_table_1(scored: Scored, result: experiments.Standing) -> Chart:
 
 
 def repeat(programs: Programs, request: Request, out: Path) -> None:
-    council = ModelCouncil(programs, out)
+    council = ModelCouncil(programs, out, request.budget)
     council.output("evaluate", request.questions, *request.options(), "--check")
     with council.running(request.models, request.port_base):
         say("Members: " + ", ".join(f"{name} is {one}" for name, one in council.models.items()))
@@ -230,17 +226,26 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
         charts = [show_figure_6(results["figure_6"])]
         say(" ".join(one["text"] for one in report["findings"]))
         write_results(out, results, charts)
+        if council.lacks_money:
+            raise Failure(NO_MONEY)
         if not is_complete:
             raise Failure("Figure 6 is incomplete; correct the cause, and repeat the run")
         scored = rounds.score_with_fault(report)
-        say(f"At the known prices, the council's ledger has {council.spent_usd():.4f} USD.")
-    standings = experiments.figure_8(programs, list(scored.sheets.values()), council.proofs)
+        say(f"At the known prices, the council's ledger has {council.ledger('cost_usd'):.4f} USD.")
+    honest = list(scored.sheets.values())
+    papers, best = experiments.figure_8(programs, honest, scored.right, council.proofs)
+    standings = papers.standings
     say(f'Table I: the question in line {scored.line}, with the faulty worker "{FAULTY}"')
     charts.append(show_table_1(scored, standings[1]))
     say(f'Figure 8: colluders join the real evaluators, and give points only to "{FAULTY}"')
     charts.append(show_figure_8(standings, scored.workers, scored.right))
+    if scored.right:
+        attacks = {"the faulty answer {}": papers, "the best target {}": best}
+        charts.append(show_attacks(attacks, scored.workers, scored.right))
+        results["best_target"] = best._asdict()
     table = vars(scored) | standings[1]._asdict() | {"right": sorted(scored.right)}
     write_results(out, results | {"table_1": table, "figure_8": standings}, charts)
     show_how_to_verify(programs, out / "proofs/figure8-1.proof", out / "proofs/figure8.yaml")
-    if results["figure_6"]["lacks_replies"] or len(scored.sheets) < len(request.models.evaluators):
-        raise Failure("replies are missing; correct the cause, and add --retry-failed")
+    # A decided round has tolerated its missing replies, so they are only findings.
+    if any(one["code"] == "failed_rounds" for one in report["findings"]):
+        raise Failure("rounds have failed; correct the cause, and add --retry-failed")

@@ -6,15 +6,24 @@ from pathlib import Path
 from typing import Any
 
 import experiments
-from council import Council, Failure, Programs
-from display import say, show_figure_8, show_how_to_verify, show_row, write_results
+from council import Council, Failure, Programs, script_of
+from display import say, show_attacks, show_figure_8, show_how_to_verify, show_row, write_results
 from picture import BLUE, GREY, ORANGE, PURPLE, RED, Chart, Series
-from scores import DEVIATION, EVALUATORS, PAPER_TABLE, RIGHT, SEED, WORKERS, read_totals, split
+from scores import (
+    DEVIATION,
+    EVALUATORS,
+    NAMES,
+    PAPER_TABLE,
+    RIGHT,
+    SEED,
+    WORKERS,
+    read_totals,
+    split,
+)
 
 PAPER_SCORES = [45.1, 83.8, 80.4, 55.6, 43.5, 42.0, 84.5, 88.2, 83.0, 28.5]
 PAPER_ORDER = sorted(range(WORKERS), key=lambda worker: -PAPER_SCORES[worker])
 PAPER_WITHSTANDS = 6  # colluders
-NAMES = [f"w{worker}" for worker in range(WORKERS)]
 # The output of its `command`. A test of the benchmark keeps it current.
 LEADERS = json.loads((Path(__file__).resolve().parent / "leaders.json").read_text())
 
@@ -78,7 +87,8 @@ def repeat(programs: Programs, scores: Path, out: Path, only_table: bool) -> Non
     out.mkdir(parents=True, exist_ok=True)
     results: dict[str, Any] = {}
     say(f"Table I: {WORKERS} workers and {EVALUATORS} evaluators, each with its own daemon")
-    with Council.running(programs, WORKERS, sheets, model_seconds) as council:
+    scripts = [script_of(sheet, seconds=model_seconds) for sheet in sheets]
+    with Council.running(programs, WORKERS, scripts, model_seconds) as council:
         table = experiments.table_1(council, out)
         results["table_1"] = vars(table)
         charts = [show_table_1(table)]
@@ -88,9 +98,23 @@ def repeat(programs: Programs, scores: Path, out: Path, only_table: bool) -> Non
             charts.append(show_figure_7(results["figure_7"]))
     if not only_table:
         say("Figure 8: colluders join the honest evaluators, and give points only to w9")
-        results["figure_8"] = experiments.figure_8(programs, sheets[:-1], out)
-        charts.append(show_figure_8(results["figure_8"], NAMES, RIGHT))
+        honest = sheets[:-1]
+        papers, best = experiments.figure_8(programs, honest, RIGHT, out)
+        charts.append(show_figure_8(papers.standings, NAMES, RIGHT))
         show_row("in the paper", ["yes"] * (PAPER_WITHSTANDS + 1) + ["no"])
-        say("The limit depends on the invented split. tools/paper/seeds tries other splits.")
+        default = experiments.figure_8_by_default_rule(programs, honest, RIGHT, best.target, out)
+        attacks = {
+            "the paper's rule, and its target {}": papers,
+            "the paper's rule, best target {}": best,
+            "our default rule, if the right answers agree, {}": default,
+        }
+        charts.append(show_attacks(attacks, NAMES, RIGHT))
+        say(
+            f"Our default rule counts members. Its line assumes that only the {len(RIGHT)} right "
+            "workers share a result, and that each honest evaluator sees this. The limits depend "
+            "on the invented split. tools/paper/seeds tries other splits."
+        )
+        results |= {"figure_8": papers.standings, "best_target": best._asdict()}
+        results["default_rule"] = default._asdict()
     write_results(out, results, charts)
     show_how_to_verify(programs, out / "table1.proof", out / "table1.yaml")

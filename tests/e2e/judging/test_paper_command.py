@@ -45,7 +45,10 @@ class PaperCommand(unittest.TestCase):
         right = [order[0] in (1, 2, 3, 6, 7) for order, _ in results["figure_8"]]
         self.assertEqual(right, [True] * 8 + [False])
         self.assertEqual(results["figure_8"][1][1], table["scores"])
-        self.assertEqual(len(ElementTree.parse(self.out / "paper.svg").findall("{*}g")), 3)
+        self.assertEqual(len(ElementTree.parse(self.out / "paper.svg").findall("{*}g")), 4)
+        for name, first_win in ("best_target", 2), ("default_rule", 8):  # as PAPER.md reports
+            winners = [order[0] for order, _ in results[name]["standings"]]
+            self.assertEqual((results[name]["target"], winners.index(8)), (8, first_win))
 
     def test_one_changed_score_changes_the_winner(self):
         file = self.out / "scores.csv"

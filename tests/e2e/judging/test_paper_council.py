@@ -3,6 +3,7 @@
 import contextlib
 import importlib
 import io
+import itertools
 import os
 import pathlib
 import runpy
@@ -13,7 +14,7 @@ import sys
 import tempfile
 import unittest
 
-from programs import ROOT, program, wait_until
+from programs import ROOT, decentctl_json, program, wait_until
 
 PAPER = ROOT / "tools/paper"
 sys.path.append(str(PAPER))
@@ -22,10 +23,12 @@ council, display, experiments, faulty_worker, scores = map(
 )
 scores_without_nodes = runpy.run_path(str(PAPER / "seeds"))["scores_of"]
 
+ENCODINGS = "utf-8", "utf-8-sig", "utf-16", "cp1252"
 WAITS_WITH_A_COUNCIL = """
 import pathlib, signal, sys, council
 council.exit_on_signals()
-with council.Council.running(council.Programs(*map(pathlib.Path, sys.argv[1:])), 1, [[[10] * 5]]):
+programs = council.Programs(*map(pathlib.Path, sys.argv[1:]))
+with council.Council.running(programs, 1, [council.script_of([[10] * 5])]):
     print("running", flush=True)
     signal.pause()
 """
@@ -48,7 +51,8 @@ class SmallCouncil(unittest.TestCase):
 
     def test_the_nodes_rank_by_the_geometric_median_of_the_replayed_sheets(self):
         sheets = scores.split([[61, 83], [70, 72], [100, 30]], deviation=5)
-        with council.Council.running(council.Programs(*self.programs), 2, sheets) as running:
+        scripts = list(map(council.script_of, sheets))
+        with council.Council.running(council.Programs(*self.programs), 2, scripts) as running:
             table = experiments.table_1(running, self.folder)
         for worker, expected in enumerate(scores_without_nodes(sheets)):
             self.assertAlmostEqual(table.scores[worker], expected, delta=0.06)
@@ -58,6 +62,27 @@ class SmallCouncil(unittest.TestCase):
         self.assertNotEqual(table.scores, table.plain_medians)
         self.assertEqual(table.order, sorted((0, 1), key=lambda one: -table.scores[one]))
         self.assertEqual((len(table.digests), len(set(table.digests.values()))), (5, 1))
+
+    def test_the_best_target_needs_fewer_colluders_than_the_worst_answer_or_the_default_rule(self):
+        # One honest evaluator prefers w3, and another one is strict.
+        totals = [[90, 85, 80, 70, 10], [85, 90, 80, 95, 15], [60, 55, 50, 40, 5]]
+        honest, right = scores.split(totals, 0), {0, 1, 2}
+        programs = council.Programs(*self.programs)
+        papers, best = experiments.figure_8(programs, honest, right, self.folder)
+        default = experiments.figure_8_by_default_rule(programs, honest, right, 4, self.folder)
+        self.assertEqual((papers.target, papers.needs(right)), (4, 3))
+        self.assertEqual((best.target, best.needs(right)), (3, 1))
+        self.assertEqual((default.needs(right), default.right_ahead(right)), (3, [3, 3, 3, 0]))
+        for count, (_, found) in enumerate(best.standings):
+            expected = scores_without_nodes(honest + [experiments.colluder(5, 3)] * count)
+            if count % 2 == 0:  # an even number of points on a line has many medians
+                self.assertEqual(found, [round(one, 1) for one in expected])
+        for name, roster, rule in (
+            ("w3-1", "figure8", "geometric_median"),
+            ("default-w4-3", "figure8-default", "members_first"),
+        ):
+            proof, trusted = self.folder / f"figure8-{name}.proof", self.folder / f"{roster}.yaml"
+            self.assertEqual(decentctl_json("verify", proof, "--roster", trusted)["rule"], rule)
 
     def test_the_daemons_end_with_the_script(self):
         command = [sys.executable, "-Bc", WAITS_WITH_A_COUNCIL, *self.programs]
@@ -93,6 +118,33 @@ class Scores(unittest.TestCase):
             file.write_text(text.replace("63", f"63{point}0"), encoding="utf-8-sig")
             self.assertEqual(scores.read_totals(file), scores.read_totals(scores.PAPER_TABLE))
 
+    def test_lines_above_the_header_and_the_encoding_change_nothing(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "scores.csv"
+        valid = scores.PAPER_TABLE.read_text().replace("o3", "Größe")
+        titles = "sep={}", "Table I{0}{0}", "Scores, by worker; w0, w1; 1,5\t", '"Two\nlines"', ""
+        for title, separator, encoding in itertools.product(titles, ",;\t", ENCODINGS):
+            text = f"{title.format(separator)}\n\n{valid.replace(',', separator)}"
+            file.write_text(text, encoding=encoding, newline="\r\n")
+            with self.subTest(title=title, separator=separator, encoding=encoding):
+                self.assertEqual(scores.read_totals(file), scores.read_totals(scores.PAPER_TABLE))
+
+    def test_an_error_names_the_row_of_the_spreadsheet(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "scores.csv"
+        valid = "Table I\n" + scores.PAPER_TABLE.read_text().replace("\no3", "\n\no3")
+        for right, wrong, row in (
+            ("w3", "w2", 2),
+            ("evaluator", "w10", 2),
+            ("63", "high", 3),
+            ("o3,52,", "o3,", 8),
+            ("o3,52,", "o3,101,", 8),
+            ("o3", "Byzantine", 12),
+            ("0,100\n", "0,100\nSource: the paper\n", 13),
+            ("0,100\n", "0,100\nmean" + ",50" * 10, 13),
+        ):
+            file.write_text(valid.replace(right, wrong))
+            with self.subTest(wrong), self.assertRaisesRegex(council.Failure, f", row {row}:"):
+                scores.read_totals(file)
+
     def test_no_column_or_row_is_ignored(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "scores.csv"
         valid = scores.PAPER_TABLE.read_text()
@@ -122,6 +174,17 @@ class Scores(unittest.TestCase):
 
 
 class Figure8(unittest.TestCase):
+    def test_the_search_finds_the_target_that_needs_the_fewest_colluders(self):
+        for needs in itertools.product(range(5), repeat=3):  # of w1 to w3; 4: it never wins
+
+            def play(target, colluders, needs=needs):
+                wins = colluders >= needs[target - 1]
+                order = sorted(range(4), key=lambda one: not (wins and one == target))
+                return experiments.Standing(order, [])
+
+            best = experiments.best_attack(play, {0}, experiments.attack(play, 3, honest=3))
+            self.assertEqual((best.needs({0}), needs[best.target - 1]), (min(needs),) * 2)
+
     def test_a_tie_with_the_faulty_answer_is_named(self):
         for faulty, is_tie in (90.0, True), (89.9, False):
             results = [experiments.Standing([0, 1, 2], [90.0, 90.0, faulty])]

@@ -3,14 +3,18 @@
 import json
 import os
 import pty
+import shlex
 import signal
 import subprocess
 import sys
+import threading
+import time
 import unittest
 from xml.etree import ElementTree
 
 from fake_model import ANSWER, JUDGE, FakeModel, verdict
-from programs import PATIENCE_SECONDS, ROOT, decentctl_json, program
+from faked_clock import LIBRARIES, environment, why_no_clock
+from programs import PATIENCE_SECONDS, ROOT, decentctl_json, program, wait_until
 from test_paper_council import processes_in
 from up_home import Home
 
@@ -23,8 +27,17 @@ QUESTIONS = [
 ANSWERS = "It takes 225 days, größer. The answer is (B).", "The answer is (C)."
 MODELS = ["openai/gpt-6.1-sol", "anthropic/claude-sonnet-5-5"]
 EVALUATORS = ["--evaluator", "gemini/gemini-pro-latest", "--evaluator", "openai/gpt-6-luna"]
+LIMITS = "max_tokens", "max_output_tokens", "max_completion_tokens"
+# Python's own sleep fails under libfaketime.
+SLEEP_FOR_FAKETIME = "import select, time; time.sleep = lambda s: select.select([], [], [], s)"
 ROUND = 4  # calls
 POINTS = {"(B)": [20, 19, 18, 17, 16, 20], "(C)": [9, 8, 7, 6, 5, 4], "(A)": [1, 2, 3, 4, 5, 0]}
+
+
+def setUpModule():
+    """Most cases expect one day in the ledger."""
+    if (left := -time.time() % 86_400) < 120:
+        time.sleep(left)
 
 
 class Judges(FakeModel):
@@ -38,7 +51,9 @@ class Judges(FakeModel):
         return {name: row if isinstance(row[0], str) else row[0] for name, row in reply.items()}
 
 
-class RealModels(unittest.TestCase):
+class WithModels(unittest.TestCase):
+    workers = MODELS
+
     def setUp(self):
         self.home = Home(self, models=Judges)
         self.home.use_gemini()
@@ -52,7 +67,7 @@ class RealModels(unittest.TestCase):
             (programs / name).symlink_to(program(name))
         self.questions = self.home.path / "questions.jsonl"
         self.questions.write_text("".join(json.dumps(one) + "\n" for one in QUESTIONS))
-        self.command = [sys.executable, "-B", ROOT / "tools/paper/run", *MODELS, *EVALUATORS]
+        self.command = [sys.executable, "-B", ROOT / "tools/paper/run", *self.workers, *EVALUATORS]
         self.command += ["--bin", programs, "--out", self.out, "--questions", self.questions]
         self.command += [f"--port-base={self.home.base}"]
 
@@ -74,6 +89,8 @@ class RealModels(unittest.TestCase):
         self.assertEqual(run.returncode, expect, output)
         self.assertNotIn("Traceback", output)
         self.assertEqual(processes_in(self.out), [])
+        if expect == 1:
+            self.assertRegex(output.splitlines()[-1], "^paper: ")  # and no crash
         return output
 
     def run_paper(self, *options, expect=0):
@@ -85,14 +102,8 @@ class RealModels(unittest.TestCase):
     def calls(self):
         return sum(len(server.requests) for server in self.servers)
 
-    def make_calls_expensive(self):
-        for server in self.servers:
-            server.prompt_tokens = lambda _: 100_000
 
-    def cost_of_a_question(self):
-        report = json.loads((self.out / "evaluation.json").read_text())
-        return report["spent"]["cost_usd"] / report["asked"]
-
+class RealModels(WithModels):
     def test_the_run_needs_consent_and_pays_each_round_once(self):
         self.assertRegex(self.run_paper(expect=1), r"16 model calls.* [0-9.]+ USD")
         self.assertEqual(self.calls(), 0)
@@ -110,7 +121,7 @@ class RealModels(unittest.TestCase):
         self.assertEqual((table["line"], table["right"], table["scores"]), (1, [0], [90, 35, 15]))
         self.assertEqual(len(results["figure_8"]), 3)
         self.assertGreater(results["figure_8"][2][1][2], 15)  # the colluders raise this score
-        self.assertEqual(len(ElementTree.parse(self.out / "paper.svg").findall("{*}g")), 3)
+        self.assertEqual(len(ElementTree.parse(self.out / "paper.svg").findall("{*}g")), 4)
         (proof,) = self.out.glob("proofs/table1-*.proof")
         judged = decentctl_json("verify", proof, "--roster", self.out / "council/nodes/roster.yaml")
         self.assertRegex(judged["candidates"][2]["content"], r"(?s)Acme.*226 days, größer.*\(A\)")
@@ -135,76 +146,47 @@ class RealModels(unittest.TestCase):
         self.assertEqual(results["figure_6"]["council"]["questions"], 2)
         self.assertEqual(len(results["table_1"]["sheets"]), 2)
 
-    def test_missing_replies_are_no_success_and_a_retry_tests_the_models(self):
-        self.servers[1].refuse(1, "number 3")
-        self.run_paper("--yes", expect=1)
-        self.assertEqual(list(self.results()), ["figure_6", "table_1", "figure_8"])
+    def test_a_tolerated_fault_is_a_finding_and_a_retry_tests_the_models(self):
+        self.servers[1].refuse(1, "number 3")  # a worker
+        self.servers[2].refuse(2, "number 2")  # an evaluator
+        self.command += ["--evaluator", "ollama/fake-2", "ollama/fake-1", "--yes"]
+        self.home.variables["OLLAMA_HOST"] = self.servers[0].url_of(0)
+        self.run_paper()
+        report = json.loads((self.out / "evaluation.json").read_text())
+        codes = {one["code"] for one in report["findings"]}
+        self.assertLessEqual({"missing_answers", "missing_sheets"}, codes)
         self.assertTrue(self.results()["figure_6"]["lacks_replies"])
         self.servers[1].fail(1, ANSWER, "Incorrect API key provided", 401)
-        self.assertIn("Incorrect API key", self.run_paper("--yes", "--retry-failed", expect=1))
+        self.assertIn("Incorrect API key", self.run_paper("--retry-failed", expect=1))
         self.assertEqual(len(list(self.out.glob("proofs/*.query"))), 4)
-        self.servers[1].reset()
+        for server in self.servers[1:]:
+            server.reset()
         self.servers[1].answer_with(1, ANSWERS[1])
-        self.run_paper("--yes", "--retry-failed")
+        self.run_paper("--retry-failed")
         self.assertFalse(self.results()["figure_6"]["lacks_replies"])
 
-    def test_a_spent_budget(self):
-        self.make_calls_expensive()
-        self.run_paper("--yes", "--budget=0.001", expect=1)
-        self.assertEqual(self.calls(), 0)
-        self.run_paper("--yes", "--no-test", "--budget=0.3", expect=1)
-        self.assertEqual((self.results()["figure_6"]["council"]["questions"], self.calls()), (1, 4))
-        self.run_paper("--yes", f"--budget={5.2 * self.cost_of_a_question()}", expect=1)
-        self.assertEqual((list(self.results()), self.calls()), (["figure_6"], 5 * ROUND))
+    def test_a_failed_round_is_a_failure(self):
+        for node in 0, 1:
+            self.servers[node].refuse(node, "number 3")
+        self.assertIn("--retry-failed", self.run_paper("--yes", expect=1).splitlines()[-1])
+        self.assertIn("figure_8", self.results())
 
-    def test_cheap_incomplete_rounds_do_not_mislead_the_budget(self):
-        self.make_calls_expensive()
-        self.servers[1].refuse(1, "planet")
-        self.run_paper("--yes", "--no-test", "--limit=1", "--budget=0.3", expect=1)
-        cheap = self.cost_of_a_question()  # two thirds of a whole round
-        self.servers[1].reset()
-        self.run_paper("--yes", f"--budget={5.7 * cheap}", expect=1)  # with a test of the models
-        self.assertEqual(self.results()["figure_6"]["council"]["questions"], 3)
-
-    def test_a_budget_needs_all_prices(self):
-        self.command[self.command.index(MODELS[0])] = "openai/my-finetune"
-        self.assertIn("alice", self.run_paper("--yes", "--budget=5", expect=1).splitlines()[-1])
-        self.assertEqual(self.calls(), ROUND)
-        self.command[self.command.index("openai/my-finetune")] = "ollama/fake-2"  # is free
-        self.run_paper("--yes", "--budget=5", "--limit=1")
-
-    def test_a_table_without_one_evaluator_is_no_success(self):
+    def test_table_1_names_a_failure_and_tolerates_one_missing_evaluator(self):
         self.command += ["--evaluator", "anthropic/claude-sonnet-5-5", "--yes", "--limit=1"]
-        self.make_calls_expensive()
-        self.run_paper("--no-test", "--budget=0.3", expect=1)
-        self.servers[0].fail(0, JUDGE)
-        self.run_paper(expect=1)
+
+        def fail_table(node, kind, chat, _):
+            if "Acme" in json.dumps(chat):
+                self.servers[node].fail_once(node, kind, 404)
+
+        self.servers[0].observe = self.servers[2].observe = fail_table
+        self.assertIn("404", self.run_paper("--no-test", expect=1).splitlines()[-1])
+        self.servers[2].observe = lambda *_: None
+        self.run_paper()
         self.assertEqual(len(self.results()["table_1"]["sheets"]), 2)
-        self.servers[0].recover()
+        self.servers[0].observe = lambda *_: None
         (self.out / "models.json").unlink()
         self.run_paper("--retry-failed")
         self.assertEqual(len(self.results()["table_1"]["sheets"]), 3)
-
-    def test_the_budget_includes_questions_that_were_edited(self):
-        self.make_calls_expensive()
-        self.run_paper("--yes", "--no-test", "--limit=2")
-        budget, calls = 3.9 * self.cost_of_a_question(), self.calls()
-        self.questions.write_text(self.questions.read_text().replace("planet", "Planet"))
-        self.run_paper("--yes", "--no-test", f"--budget={budget}", expect=1)
-        self.assertEqual(self.calls() - calls, ROUND)
-
-    def test_a_failed_table_names_its_cause_and_counts_with_its_real_cost(self):
-        self.make_calls_expensive()
-        options = "--yes", "--no-test", "--limit=1"
-        self.run_paper(*options, "--budget=0.3", expect=1)
-        self.servers[0].fail(0, JUDGE, message="no such model")  # the cheap evaluator
-        self.assertIn("no such model", self.run_paper(*options, expect=1))
-        self.servers[0].recover()
-        each, calls = self.cost_of_a_question(), self.calls()
-        # The evaluators have a third of a question's cost, and Table I's estimate is a half.
-        self.run_paper(*options, f"--budget={1.7 * each}", expect=1)
-        self.assertEqual(self.calls(), calls)
-        self.run_paper(*options, f"--budget={1.9 * each}")
 
     def test_table_1_follows_a_corrected_answer(self):
         self.questions.write_text(json.dumps(QUESTIONS[0] | {"answer": "D"}))
@@ -242,6 +224,84 @@ class RealModels(unittest.TestCase):
         self.questions.write_text('{"question": "Why?"}\n')
         self.run_paper("--yes", expect=1)
         self.assertFalse(self.out.exists())
+
+
+class Budget(WithModels):
+    """The workers think for long, which no estimate knows. A question costs about $0.13."""
+
+    workers = ["openai/gpt-4o", "anthropic/claude-sonnet-4-5"]
+    USD_PER_TOKEN, THOUGHTS = (10e-6, 15e-6), 5_000
+
+    def setUp(self):
+        super().setUp()
+        self.command += ["--yes", "--no-test"]
+        self.bills, request = [], threading.local()
+
+        def note_limit(_node, _kind, _chat, body):
+            request.limit = next((body[name] for name in LIMITS if name in body), self.THOUGHTS)
+
+        def think(node, reason, tokens):
+            written = min(self.THOUGHTS, request.limit)
+            self.bills.append(written * self.USD_PER_TOKEN[node])
+            return (reason if written == self.THOUGHTS else "length"), (tokens[0], written)
+
+        for server in self.servers[:2]:
+            server.observe, server.end_of_answer = note_limit, think
+
+    def check_spent(self, output, budget):
+        self.assertIn("--budget", output.splitlines()[-1])
+        self.assertTrue(budget / 2 < sum(self.bills) <= budget, self.bills)
+
+    def test_it_bounds_the_first_round_and_a_larger_one_completes_the_run(self):
+        self.check_spent(self.run_paper("--budget=0.1", expect=1), 0.1)
+        self.run_paper("--budget=5")
+        self.assertEqual(self.results()["figure_6"]["council"]["value"], 0.75)
+
+    def test_it_includes_earlier_days_and_edited_questions_until_it_is_omitted(self):
+        self.run_paper("--limit=2")
+        (page,) = self.out.glob("council/ledger/*.members")
+        page.rename(page.with_stem("2026-01-01"))
+        self.questions.write_text(self.questions.read_text().replace("planet", "Planet"))
+        self.check_spent(self.run_paper("--budget=0.45", expect=1), 0.45)
+        self.run_paper()
+
+    @unittest.skipIf(why_no_clock(), why_no_clock())
+    def test_it_holds_across_midnight(self):
+        clock, budget = self.home.path / "clock", self.out / "council/nodes/node1/node.yaml"
+
+        def set_clock(seconds_to_midnight):
+            offset = round(-time.time() - seconds_to_midnight) % 86_400
+            clock.with_suffix(".next").write_text(f"+{offset}\n")
+            clock.with_suffix(".next").replace(clock)
+
+        set_clock(100)
+        (self.home.path / "sitecustomize.py").write_text(SLEEP_FOR_FAKETIME)
+        faked = environment(clock, LIBRARIES)
+        self.home.variables |= faked | {"PYTHONPATH": str(self.home.path)}
+        # `up` passes only known variables to its nodes.
+        words = ["env", *map("=".join, faked.items()), str(program("decentd"))]
+        (daemon := self.home.path / "bin/decentd").unlink()
+        daemon.write_text(f'#!/bin/sh\nexec {shlex.join(words)} "$@"\n')
+        daemon.chmod(0o755)
+
+        def hold_second_question(node, kind, *_):
+            if len(self.servers[2].requests) == 2:
+                self.servers[2].hold(node, kind)
+
+        self.servers[2].observe = hold_second_question
+        run = self.start("--budget=0.4", "--concurrency=1")
+        self.servers[2].wait_for_held(2, JUDGE)
+        before = budget.read_text()
+        set_clock(3)
+        wait_until(lambda: budget.read_text() != before, "the new day has its budget")
+        self.servers[2].release()
+        self.check_spent(self.finish(run, expect=1), 0.4)
+        self.assertEqual(len(list(self.out.glob("council/ledger/*.members"))), 2)
+
+    def test_it_needs_all_prices(self):
+        self.command[self.command.index(self.workers[0])] = "openai/my-finetune"
+        self.assertIn("my-finetune", self.run_paper("--budget=5", expect=1))
+        self.assertEqual(self.calls(), 0)
 
 
 if __name__ == "__main__":
