@@ -1,7 +1,7 @@
 // The findings of a check for people. `check`: as in a node's report. Reasons, results and causes
 // come from members, so they are untrusted text.
 
-import { otherResultView, remarkView } from './confidence_view.js';
+import { otherResultView, remarkOn } from './confidence_view.js';
 import { h, notice, words } from './dom.js';
 
 const KINDS = { confirmed: 'ok', contradicted: 'error', doubted: 'warn' };
@@ -16,7 +16,7 @@ export function checkView({ outcome, headline, detail, opinions, other_results: 
     notice(KINDS[outcome] ?? '', h('p', { role: 'status' }, h('strong', { class: 'headline' }, headline)), detail && h('p', {}, words(detail))),
     h('div', { class: 'judged' },
       list('Other results of the members', 'other-results', others.map((one) => otherResultView(one, who))), offered,
-      list('The judges on this answer', 'opinions', opinions.map((one) =>
-        h('li', {}, h('div', { class: 'remark' }, one.objects && h('strong', {}, 'Objection: '), remarkView(one, who, null))))),
+      list('The judges', 'opinions', opinions.map((one) =>
+        h('li', {}, h('div', { class: 'remark' }, one.objects && h('strong', {}, 'Objection: '), remarkOn('the checked answer', one, who))))),
       list('Missing', 'missing', missing.map((line) => h('li', {}, words(line))))));
 }

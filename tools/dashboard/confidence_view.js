@@ -47,14 +47,14 @@ const oneLine = (text) => words(text.replaceAll(/\s+/g, ' '));
 /** Ends a sentence about a judge's score. */
 export const reasonView = ({ reason }) => (reason ? [': ', oneLine(reason)] : '.');
 
-/** `author`: of the answer that the remark concerns. Without one, it concerns the shown text. */
-export const remarkView = (remark, who, author, unit = 'of 20') => [
-  who.judge(remark.agent), ' on ', answerOf(author, remark.agent, who), ` (${Math.floor(remark.score)} ${unit})`, reasonView(remark),
-];
+/** `subject`: the answer that the remark concerns, in words. */
+export const remarkOn = (subject, remark, who, unit = 'of 20') =>
+  [who.judge(remark.agent), ' on ', words(subject), ` (${Math.floor(remark.score)} ${unit})`, reasonView(remark)];
 
-function answerOf(author, judge, who) {
-  if (!author) return 'this answer';
-  return author === judge ? 'its own answer' : words(`${who.text(author)}'s answer`);
+/** A remark on the answer of `author`. Without one, it concerns the shown text. */
+export function remarkView(remark, who, author, unit) {
+  if (!author) return remarkOn('this answer', remark, who, unit);
+  return remarkOn(author === remark.agent ? 'its own answer' : `${who.text(author)}'s answer`, remark, who, unit);
 }
 
 // An accepted answer has not won.

@@ -40,9 +40,9 @@ export const summaryOfConfidence = (confidence) => ({
 
 /** `judges`: their number, if it is known. */
 export function objectorsInWords({ objections, more_objections: more }, judges) {
-  const count = objections.length + more, all = judges > count ? judges : count;
+  const count = objections.length + more, hasTotal = judges > 1 && judges >= count;
   if (count === 0) return null;
-  return `${count}${all > count ? ` of ${all}` : ''} ${all === 1 ? 'judge' : 'judges'} ${count === 1 ? 'objects' : 'object'}`;
+  return `${count}${hasTotal ? ` of ${judges}` : ''} ${count === 1 && !hasTotal ? 'judge' : 'judges'} ${count === 1 ? 'objects' : 'object'}`;
 }
 
 // The headline's cause. It counts the answers instead of the asked members, so that an absence does not read as a disagreement.
@@ -83,7 +83,7 @@ export function lineInWords({ confidence, summary, answers = confidence.asked, a
     objections,
     absent: missingInWords('no answer from', asked - answers, absent.map(label), 'member'),
     unscored: missingInWords('no scores from', judges - judged - namedOnce, onlyUnscored.map(label), 'judge'),
-    unread: missingInWords('too long for the judges: the answer of', unread.length, unread.map(label), 'member'),
+    unread: missingInWords('the judges got too long an answer from', unread.length, unread.map(label), 'member'),
   };
 }
 

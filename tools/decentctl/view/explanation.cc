@@ -333,8 +333,11 @@ std::string DescribeConfidence(const RoundReport& report, const Screen& screen) 
   if (!screen.terminal) return screen.Entry("Confidence ", text);
   if (confidence.basis == Basis::kGoodScores) text = "not cross-checked. No result to compare.";
   const size_t objections = confidence.objections.size();
-  if (report.judged()) {
-    Append(text, " ", objections == 0 ? "No objection" : FormatCount(objections, "objection"), ".");
+  const auto can_object = [](const ReportedJudge& judge) { return !RanksOnly(*judge.sheet); };
+  if (objections > 0) {
+    Append(text, " ", FormatCount(objections, "objection"), ".");
+  } else if (std::ranges::any_of(report.judges, can_object)) {
+    text += " No objection.";
   }
   return screen.Entry("Confidence ", text);
 }
