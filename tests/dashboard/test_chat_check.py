@@ -213,7 +213,7 @@ class Check(ChatTest):
         self.assertEqual(first.get_by_role("button", name="Check with").count(), 0)
         places = [check.locator(one).evaluate(TOP) for one in (".offered", ".opinions")]
         self.assertLess(*places)
-        page.set_viewport_size({"width": 1080, "height": 1160})
+        page.set_viewport_size({"width": 1080, "height": 1300})
         first.evaluate("(element) => element.scrollIntoView()")
         page.screenshot(path=self.screenshots() / "chat-check.png")  # for docs/images
         self.asked()
