@@ -36,11 +36,10 @@ def texts_in(value):
 
 
 def honest_reply(body):
-    prompt = max(texts_in(body.get("messages") or body["input"]), key=len)
-    schema = schema_in_prompt({"messages": [{"role": "user", "content": prompt}]})
-    if not schema:
-        return "The answer of a plan."
-    return json.dumps(verdict(schema, prompt, lambda answer: 2 if "green" in answer else 15))
+    for prompt in texts_in(body.get("messages") or body["input"]):
+        if schema := schema_in_prompt({"messages": [{"role": "user", "content": prompt}]}):
+            return json.dumps(verdict(schema, prompt, lambda text: 2 if "green" in text else 15))
+    return "The answer of a plan."
 
 
 class Members(unittest.TestCase):
