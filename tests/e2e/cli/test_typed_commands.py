@@ -100,6 +100,15 @@ class TwoMembers(unittest.TestCase):
             self.assertEqual(shell.enter(f"{ASK}; {line}"), (ERROR, None), line)
         self.assertFalse(self.is_shared())
 
+    def test_a_script_in_the_background_does_not_share_a_typed_question(self):
+        shell = self.shell()
+        self.script(f"until rm go 2>/dev/null; do sleep 0.1; done; {CHECK}")
+        self.assertEqual(shell.enter(f"sh script & {ASK}; touch go; wait $!"), (ERROR, None))
+        self.assertFalse(self.is_shared())
+        self.script(f"{ASK}; {CHECK}")
+        self.assertEqual(shell.enter("sh script & wait $!"), (OK, None))
+        self.assertTrue(self.is_shared())
+
     def test_a_script_shares_its_own_answer_without_a_reply(self):
         shell = self.shell()
         shell.enter("decentctl ask -q -m gpt Typed")

@@ -184,6 +184,7 @@ void LastConversation::FindPlaces() {
   for (const Seat& seat : SeatsOfCommand()) {
     places_ = {Concat(kTerminalPlace, seat.id), kLatestPlace};
     is_typed_ = seat.is_interactive;
+    is_in_background_ = seat.is_in_background;
     if (up::Exists(StemOf(places_.front()) + kQuestionEnding)) return;
   }
 }
@@ -227,6 +228,7 @@ LastQuestion LastConversation::Question() const {
   // The conversation comes from the latest place, so both records must allow its use.
   LastQuestion latest = ReadQuestion(StemOf(kLatestPlace));
   latest.stored &= own.stored;
+  if (is_in_background_) latest.stored.is_known = false;  // a person can have typed it meanwhile
   latest.of_round &= own.stored;
   if (!own.choice.empty()) latest.choice = own.choice;
   latest.begun = own.begun;

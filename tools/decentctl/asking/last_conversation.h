@@ -58,6 +58,7 @@ class LastConversation {
   std::filesystem::path folder_;
   std::vector<std::string> places_;  // the terminal's comes first
   bool is_typed_ = false;            // as in EarlierConversation
+  bool is_in_background_ = false;    // of a script
 };
 
 }  // namespace decentd

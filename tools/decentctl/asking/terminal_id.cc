@@ -30,7 +30,7 @@ std::string ReadFromProc(const std::string& name) {
 struct ProcessFacts {
   std::string pid{}, parent{}, terminal{}, start{};
   std::string command{};  // each argument ends with a zero byte
-  std::string group{}, ignored_signals{}, caught_signals{};
+  std::string group{}, foreground_group{}, ignored_signals{}, caught_signals{};
 };
 
 ProcessFacts FactsOfProcess(std::string_view pid) {
@@ -45,6 +45,7 @@ ProcessFacts FactsOfProcess(std::string_view pid) {
           .start = field(22),
           .command = ReadFromProc(Concat(pid, "/cmdline")),
           .group = field(5),
+          .foreground_group = field(8),
           .ignored_signals = field(33),
           .caught_signals = field(34)};
 }
@@ -146,7 +147,10 @@ std::vector<Seat> SeatsOfCommand() {
   const ProcessFacts self = FactsOfProcess("self");
   std::vector<Seat> seats;
   for (const ProcessFacts& one : ProcessesUpToShell(TypedCommandOf(self))) {
-    seats.push_back({IdOfTerminal(self, one), IsInteractiveShell(one)});
+    const bool is_interactive = IsInteractiveShell(one);
+    const bool is_behind = one.terminal != "0" && one.group != one.foreground_group &&
+                           self.group != self.foreground_group;
+    seats.push_back({IdOfTerminal(self, one), is_interactive, is_behind && !is_interactive});
     if (seats.back().id.empty()) return {};
   }
   return seats;

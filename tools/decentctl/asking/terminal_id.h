@@ -10,8 +10,9 @@ namespace decentd {
 
 // A process that can have started the command's conversation.
 struct Seat {
-  std::string id;               // digits, letters and hyphens
-  bool is_interactive = false;  // a shell into which a person types commands
+  std::string id;                 // digits, letters and hyphens
+  bool is_interactive = false;    // a shell into which a person types commands
+  bool is_in_background = false;  // a person can type other commands beside it
 };
 // The last one is the command's shell. The others look like parts of the command, but they can be
 // a script: one that has replaced itself by the command, or that passes its last argument on.
