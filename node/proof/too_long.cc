@@ -4,6 +4,7 @@
 
 #include "node/core/long_answers.h"
 #include "node/core/second_pass.h"
+#include "node/proof/facts.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -28,7 +29,10 @@ std::vector<std::string> AuthorsOfTooLongAnswers(const CheckedBundle& proof) {
 std::string TooLongWarning(const CheckedBundle& proof) {
   const std::vector<std::string> names = AuthorsOfTooLongAnswers(proof);
   if (names.empty()) return "";
-  return Concat("Too long for the judges: the answer of ", Join(names, ", and that of "),
+  std::vector<std::string> labels = names;
+  for (std::string& one : labels)
+    one = ModelAndName(proof.roster.node(*proof.roster.FindName(one)));
+  return Concat("Too long for the judges: the answer of ", Join(labels, ", and that of "),
                 ". To read it, run: decentctl explain ", proof.round.Hex().substr(0, 8),
                 " --answer ", names.front());
 }

@@ -213,8 +213,7 @@ Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary) {
 
 MemberLabel LabelWithModel(const Roster& roster) {
   return [&roster](const std::string& name) {
-    const std::string& model = roster.node(roster.FindName(name).value()).model_family;
-    return model.empty() ? name : Concat(model.substr(model.rfind('/') + 1), " (", name, ")");
+    return ModelAndName(roster.node(roster.FindName(name).value()));
   };
 }
 

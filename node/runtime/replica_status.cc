@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/runtime/replica.h"
+#include "node/proof/facts.h"
 #include "node/runtime/database/texts.h"
 #include "node/runtime/sync/paths.h"
 #include "node/runtime/verdict_words.h"
@@ -177,7 +178,12 @@ std::optional<RoundSummary> Replica::OpenSummary(const RoundId& id, Now now) con
   const SetAgreement& sheets = round.set(Phase::kSheet);
   summary.disputed = waiting_.IsDisputed(id) && sheets.closed() == Closed::kNone &&
                      !sheets.Missing().Empty();
-  if (summary.disputed) summary.waiting_for += ", because the other judges disagree";
+  if (summary.disputed) {
+    std::vector<std::string> judges;
+    sheets.Missing().ForEach([&](NodeIndex one) { judges.push_back(ModelAndName(roster_.node(one))); });
+    summary.waiting_for = "sheets of " + decentd::Join(judges, ", ") +
+                          ", because the other judges disagree";
+  }
   const int reachable = Present(now).Size();
   const int needed = roster_.n() - roster_.f();
   if (reachable < needed) {

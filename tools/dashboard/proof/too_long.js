@@ -28,6 +28,10 @@ export function authorsOfTooLongAnswers({ roster, query, panels, input, answers 
 export function tooLongOf(round) {
   const agents = authorsOfTooLongAnswers(round);
   if (agents.length === 0) return null;
+  const labels = agents.map((name) => {
+    const { modelFamily } = round.roster.nodes.find((node) => node.name === name);
+    return modelFamily ? `${modelFamily.split('/').at(-1)} (${name})` : name;
+  });
   const command = `decentctl explain ${toHex(round.roundId).slice(0, 8)} --answer ${agents[0]}`;
-  return { agents, message: `Too long for the judges: the answer of ${agents.join(', and that of ')}. To read it, run: ${command}` };
+  return { agents, message: `Too long for the judges: the answer of ${labels.join(', and that of ')}. To read it, run: ${command}` };
 }

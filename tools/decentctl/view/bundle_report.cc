@@ -289,7 +289,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   std::string text = screen.Entry("Outcome    ", OutcomeInWords(report, names));
   text += DescribeConfidence(report, screen);
   if (const std::string too_long = TooLongWarning(bundle); !too_long.empty()) {
-    text += screen.Entry("Warning    ", too_long);
+    text += screen.Entry("Warning    ", PrintableLine(too_long));
   }
   if (!screen.terminal) {  // which has them at the end
     for (const std::string& line : ObjectionLines(report, names)) {

@@ -63,8 +63,8 @@ class ShortForm {
 
   std::string Warnings() const {
     std::vector<std::string> warnings = CutsOfAnswer();
-    if (std::string too_long = TooLongWarning(report_.proof); !too_long.empty()) {
-      warnings.push_back(std::move(too_long));
+    if (const std::string too_long = TooLongWarning(report_.proof); !too_long.empty()) {
+      warnings.push_back(PrintableLine(too_long));
     }
     if (!report_.proof.authenticated) warnings.emplace_back("not authenticated");
     if (summary_ && !summary_->detail.empty()) warnings.push_back(PrintableLine(summary_->detail));
