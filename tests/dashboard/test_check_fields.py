@@ -106,10 +106,10 @@ class Fields(VerifierTest):
         for shape in shaped(both=3), shaped(3, 3):
             for results, outcome, others in [
                 ([("", 3)] * 3, "doubted", 3),
-                ([("1658", 8)] * 3, "doubted", 3),
+                ([("1658", 5)] * 3, "doubted", 3),
                 ([("", 3), ("1648", 3), ("1658", 18)], "doubted", 2),
-                ([("1658", 8), ("1658", 18), ("1658", 18)], "no_objection", 0),
-                ([("1658", 12)] * 3, "confirmed", 0),
+                ([("1658", 5), ("1658", 18), ("1658", 18)], "no_objection", 0),
+                ([("1658", 6)] * 3, "confirmed", 0),
             ]:
                 check = self.check("1658", stating(*results), ("1658", 18), shape)
                 shown = sum(len(one["agents"]) for one in check["other_results"])
