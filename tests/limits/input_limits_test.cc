@@ -151,8 +151,9 @@ TEST(InputLimits, PartsInAFrame) {
 TEST(InputLimits, NestingOfPythonCalls) {
   ToolOffer offer;
   offer.tools.emplace_back().name = "f";
-  ExpectLimit(23,
-              [&](size_t n) { return !llm::PythonCalls(offer, "f(a=" + Nested(n) + ")").empty(); });
+  ExpectLimit(23, [&](size_t n) {
+    return !llm::PythonCalls(offer, "f(a=" + Nested(n) + ")").calls.empty();
+  });
 }
 
 TEST(InputLimits, NestingOfScores) {
