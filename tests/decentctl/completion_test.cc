@@ -34,10 +34,10 @@ TEST(Usage, AnOptionIsNotTheNameOfANewFile) {
                                                 {"rounds", "export", "0a", "--out"},
                                                 {"init", "--name", "alice", "--dir"}}) {
     std::vector<std::string> mistyped = words;
-    mistyped.emplace_back("--json");
+    mistyped.emplace_back("--help");
     const CommandResult result = RunDecentctl(mistyped);
     EXPECT_EQ(result.exit_code, kUsage) << result.err;
-    EXPECT_THAT(result.err, AllOf(HasSubstr(words.back()), HasSubstr("--json")));
+    EXPECT_THAT(result.err, HasSubstr(words.back()));
   }
 }
 

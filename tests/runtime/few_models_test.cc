@@ -34,7 +34,7 @@ class ThreeModels : public ::testing::Test {
       if (node >= answers_.size()) return std::nullopt;
       Sheet sheet;
       for (const CandidateAnswer& answer : request.answers) {
-        const uint32_t score = 15'000 + (answer.author.value == node ? bias_ : 0);
+        const uint32_t score = points_ + (answer.author.value == node ? bias_ : 0);
         sheet.entries.push_back({answer.author, std::vector(request.criteria.size(), score)});
         sheet.entries.back().same_result = same_result_;
       }
@@ -60,7 +60,7 @@ class ThreeModels : public ::testing::Test {
   World world_{{.adjust = Parameters, .witness = true}};
   Query query_ = world_.cluster().MakeQuery("Pay the bill.");
   std::vector<Answer> answers_;
-  uint32_t bias_ = 0;
+  uint32_t points_ = 15'000, bias_ = 0;
   bool same_result_ = false;
   int judge_calls_ = 0;
   int64_t duration_ms_ = 0;
@@ -72,11 +72,11 @@ TEST_F(ThreeModels, ASilentOneCostsTheDeadlineOnlyIfTheOthersDisagree) {
   same_result_ = true;
   for (int i = 0; i < 4; ++i) EXPECT_EQ(Ask().verdict.outcome, Outcome::kDecided);
   EXPECT_LT(duration_ms_, 1'000);
-  for (const bool clear_objection : {false, true}) {
-    same_result_ = clear_objection;
-    bias_ = clear_objection ? 2'001 : 1'000;
+  points_ = 14'000;
+  for (const bool finds_fault : {false, true}) {
+    bias_ = finds_fault ? 3'001 : 3'000;
     EXPECT_EQ(Ask().verdict.outcome, Outcome::kDecided);
-    EXPECT_GT(duration_ms_, 40'000);
+    EXPECT_EQ(duration_ms_ > 40'000, finds_fault);
   }
 }
 
@@ -116,11 +116,12 @@ TEST_F(ThreeModels, MarkedToolsUnknownToolsAndDifferentProseAreJudged) {
   EXPECT_EQ(Ask().verdict.sheet_count, 3);
 }
 
-// The parameter is the number of models. Honest judges are noisy, and prefer their own answers.
+// The parameter is the number of models. Honest judges are noisy, and prefer their own answers,
+// but find no fault.
 class Waits : public ::testing::TestWithParam<int> {
  protected:
   static constexpr int64_t kNever = 24 * 3'600'000, kUsualMs = 3'000;
-  static constexpr int64_t kPatienceMs = 30'000, kProtocolMs = 1'000;
+  static constexpr int64_t kPatienceMs = 30'000, kSoftMs = 600'000, kProtocolMs = 1'000;
   struct Model {
     Answer answer;
     int64_t answer_ms = kUsualMs, judge_ms = kUsualMs;
@@ -156,13 +157,13 @@ class Waits : public ::testing::TestWithParam<int> {
     const auto draw = [&](int count) { return static_cast<int>(random_() % count); };
     const int preference = own ? 1 + draw(2) : 0;
     const int noise = std::array{-3, -2, -1, 1, 2, 3}[draw(6)];
-    return static_cast<uint32_t>(std::min(20, 17 + preference + noise * draw(2)));
+    return static_cast<uint32_t>(std::clamp(17 + preference + noise * draw(2), 15, 20));
   }
 
   CheckedBundle Ask() {
     const int64_t begin_ms = world_.now().monotonic_ms;
     const RoundId round = world_.Submit(0, query_);
-    world_.RunUntil([&] { return world_.AllHaveRecord(round); });
+    world_.RunUntil([&] { return world_.AllHaveRecord(round); }, 2 * kSoftMs);
     duration_ms_ = world_.now().monotonic_ms - begin_ms;
     return world_.Proof(0, round).value();
   }
@@ -289,19 +290,19 @@ TEST_P(Waits, AMinimumDoesNotWaitForAnAnswerThatItCannotUse) {
   EXPECT_EQ(Ask().verdict.answer_count, GetParam() - 1);
 }
 
-TEST_P(Waits, ARejectedWinnerCostsAFurtherMinuteOnlyWithTwoSheets) {
+TEST_P(Waits, ARejectedWinnerCostsTheSoftDeadlineOnlyWithTwoSheets) {
   last().answer_ms = last().judge_ms = kNever;
   MeanMs(3);
   models_[0].rejects = 1;
   models_[1].rejects = 0;
   Ask();
-  EXPECT_NEAR(duration_ms_, 2 * kUsualMs + (GetParam() == 3 ? 60'000 : 0), kProtocolMs);
+  EXPECT_NEAR(duration_ms_, kUsualMs + (GetParam() == 3 ? kSoftMs : kUsualMs), kProtocolMs);
 }
 
 TEST_P(Waits, AFastFaultyJudgeDoesNotDisplaceASlowOne) {
   for (Model& model : models_) model.rejects = 0;
   models_[0] = {{"A lie.", "", "", {}}, 10, 10, false, 1};
-  last().judge_ms = 80'000;
+  last().judge_ms = 110'000;
   for (int i = 0; i < 10; ++i) EXPECT_NE(DeliveredAnswer(Ask()).text, "A lie.");
 }
 
