@@ -133,7 +133,11 @@ bool Objects(const Roster& roster, const AggregateInput& input, const AggregateS
   for (size_t rival = 0; rival < table.answers(); ++rival) {
     if (aggregate::FindsFault(table, 0, winner, rival)) return true;
   }
-  const Loss loss = Aggregate(roster, roster.parameters().rule, alike).losses[winner];
+  // Only these two rules count members.
+  const Rule rule = roster.parameters().rule;
+  Loss loss = Loss::kNone;
+  if (rule == Rule::kMembersFirst) loss = aggregate::MembersFirst(roster, alike, table).LossOf(winner);
+  if (rule == Rule::kGuardedDuels) loss = aggregate::GuardedDuels(roster, alike, table).LossOf(winner);
   return loss == Loss::kOutvoted || loss == Loss::kSupport;
 }
 
