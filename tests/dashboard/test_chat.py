@@ -197,7 +197,7 @@ class Chat(ChatTest):
         turn = self.disagree(page, "unchecked")
         self.assertRegex(turn.locator(".verdict-line .model").inner_text(), r"^\w+$")
         turn.locator(".summary > summary").click()
-        turn.get_by_text(self.models.remarks[3]).first.wait_for()
+        turn.locator(".results").get_by_text(self.models.remarks[3]).first.wait_for()
         claims = turn.locator(".results q").all_inner_texts()
         self.assertEqual(claims, ["use a lock", "no lock needed"])
 
