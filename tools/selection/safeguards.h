@@ -1,4 +1,4 @@
-// What the conditions of a level, and the wait of a dispute, cost an honest round.
+// The price that an honest round pays for the conditions of a level, and the wait of a dispute.
 #pragma once
 
 #include <string_view>

@@ -56,7 +56,7 @@ bool AreEqual(const Answer& a, const Answer& b) {
          (a.tool_calls.empty() || a.tool_calls[0].arguments == b.tool_calls[0].arguments);
 }
 
-// What an honest node does with its judge's reply.
+// An honest node turns its judge's reply into a sheet.
 void SignHonestly(const std::vector<DrawnAnswer>& answers, NodeIndex judge,
                   std::vector<SheetEntry>& entries) {
   const std::vector<SheetEntry> written = entries;

@@ -11,7 +11,7 @@
 
 namespace decentd::promises {
 
-// What a client learns of a decided round. It points into the drawn round.
+// A decided round, as its client sees it. It points into the drawn round.
 struct PlayedRound {
   const DrawnRound* drawn = nullptr;
   std::vector<const DrawnSheet*> sheets{};  // those of the proof

@@ -27,7 +27,7 @@ std::string WhyNoFaultyModel(const std::vector<SharedModel>& models, const Roste
 
 // Sentences that continue the word "withstands".
 std::vector<std::string> FaultsInWords(const Roster& roster);
-// What it means that the roster withstands a faulty model.
+// The limit of the promise that the roster withstands a faulty model.
 std::string LiesInWords(const Roster& roster);
 // The numbers of faulty `models` and `nodes` that the roster withstands.
 nlohmann::ordered_json FaultsInJson(const Roster& roster);

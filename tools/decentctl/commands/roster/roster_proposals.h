@@ -24,7 +24,7 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
 // The proposal of the API, with `withstands` and `warnings`.
 nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal);
 
-// What an operator reads before `next` replaces the node's roster. It warns of each new role for
+// The operator's notice before `next` replaces the node's roster. It warns of each new role for
 // which node.yaml has no model.
 std::string DescribeChangeOfNode(const NodeConfig& config, const Roster& present,
                                  const Roster& next);
