@@ -114,6 +114,7 @@ group_test=(
   "${group_quick[@]}" "${group_pdf[@]}"
   git-lfs                    # reviews of repositories with large files
   pwgen                      # real passwords for the masks of reviews
+  rocksdb-tools              # finds a deleted text in compressed tables
   python3-yaml               # the alert rules' test
   python3-venv               # for what Debian does not have (tests/requirements.txt)
   chromium-headless-shell    # the dashboard's tests

@@ -1,6 +1,8 @@
 """The recipe of PRIVACY.md removes a text from all files of a council of `up`."""
 
 import secrets
+import shutil
+import subprocess
 import time
 import unittest
 
@@ -12,6 +14,15 @@ LIFETIME_SECONDS = 20
 MUST_STAY = "that must stay"  # the page tells its reader to look for these words
 
 
+def has_text(path, text):
+    """Compression can hide a text in the bytes of a database's table."""
+    if path.suffix != ".sst":
+        return text in path.read_bytes()
+    scan = ["sst_dump", f"--file={path}", "--command=scan", "--output_hex"]
+    return text.hex().upper() in subprocess.check_output(scan, text=True)
+
+
+@unittest.skipUnless(shutil.which("sst_dump"), "sst_dump is not installed")
 class DeleteText(unittest.TestCase):
     def setUp(self):
         self.home = Home(self)
@@ -23,7 +34,7 @@ class DeleteText(unittest.TestCase):
 
     def files_with_the_password(self):
         files = (path for path in self.home.path.rglob("*") if path.is_file())
-        return [path for path in files if self.password.encode() in path.read_bytes()]
+        return [path for path in files if has_text(path, self.password.encode())]
 
     def test_no_file_keeps_the_text(self):
         home, page = self.home, ROOT / "docs/use/PRIVACY.md"
@@ -32,7 +43,8 @@ class DeleteText(unittest.TestCase):
         home.up(*THREE)
         settings = home.settings()
         lifetime = "--timeout", f"{LIFETIME_SECONDS}s"
-        home.run("ask", f"Is {self.password} a good password?", *lifetime)
+        digits = secrets.token_hex(2_000)  # they make Zstandard encode each character
+        home.run("ask", f"Is {self.password} a good password? {digits}", *lifetime)
         home.run("ask", "--continue", "Why?", *lifetime)
         expiry = time.time() + LIFETIME_SECONDS
         self.assertEqual(len(home.json("rounds", "ls", "--search", self.password)["rounds"]), 1)
