@@ -104,7 +104,9 @@ AS_WRITTEN = [
     "$5 and $10",
     "between $5-$10, or $1,000/$2,000",
     "5$ or 10$",
-    "$HOME/$USER and $ x $, ${a}${b}, $a/$(pwd), echo $$; kill $$",
+    "$HOME/$USER, ${a}${b}, $a/$(pwd), echo $$; kill $$",
+    "5 $ + 6 $ = 11 $, or $ 5 - $ 10, $ 5 $ 6, the $ and $ signs, $ ls -l $ pwd",
+    "$$ SELECT max(a) FROM b $$",
     "about ~5 to 10~ days",
     "std::vector<int> & a<b>c, &lt; and <br>",
     "snake_case_name and 2 * 3 * 4, x**2 + y**2, (a+b)*(c+d)*e, 2 *3* 4",
@@ -180,6 +182,20 @@ class Markdown(ChatTest):
         shown = "17*25, a word: $x$ $5, 是重点的 $0.60 a (https://a.example/?b=1&c)."
         self.assertEqual(self.show(page, text), shown)
         self.assertEqual(page.locator("#shown :is(strong, em, code, math, a)").count(), 6)
+
+    def test_formulas_with_spaces_and_with_words_in_arguments(self):
+        page = self.chat()
+        for text in [
+            "$$ P(not A) $$",
+            "$$\nP(B) = P(B|A)P(A) + P(B|not A)P(not A)\n$$",
+            "So $E[X given Y]$ is small, for $5 and $6.",
+            "Let $ s = 0.99 $.",
+            "- **Prior**: $ p $ (rare)",
+            r"其中 $ \frac{1}{2} $。",
+        ]:
+            with self.subTest(text):
+                self.show(page, text)
+                self.assertEqual(page.locator("#shown math").count(), 1)
 
     def test_strong_text_takes_no_stars_from_code(self):
         page = self.chat()

@@ -15,18 +15,23 @@ const STRONG = raw`(?![\s*/.,)])(?:${IN_STRONG}){1,2000}?(?<![\s/\\])(?!(?<=\w)\
 
 export const CODE = raw`(?<!\x60)(?<ticks>\x60+)(?<code>[^\x60\n](?:[^\n]*?[^\x60\n])??)\k<ticks>(?!\x60)`;
 export const DOLLARS = raw`(?<![\\$A-Za-z\d])\$(?![\s$])(?<tex>(?:\\.|[^\\$\x60\n])+?)(?<!\s)\$(?![A-Za-z\d({$])`;
+// Some models put a space inside of both signs. Next to a number, such a sign belongs to a price: "5 $", "$ 5".
+const SPACED_DOLLARS = raw`${OPENS}(?<!\d\s)\$ (?![\s+*/=,.])(?<tex>(?:\\.|[^\\$\x60\n])+?) \$(?!\s\d)${CLOSES}`;
 
 const count = (text, pattern) => text.match(pattern)?.length ?? 0;
+
+// The argument of a function can have words, as in P(not A).
+const withoutArguments = (tex) => tex.replaceAll(/(?<=\p{L})(?:\([^()]*\)|\[[^[\]]*\])/gu, '()');
 
 // Dollar signs also belong to prices and variables. Without a command of TeX, they need a whole
 // expression between them: balanced brackets, no adjacent words, and no operator at its end.
 const isFormula = (tex) => /\\[a-z]{2}|\\[$%{]/i.test(tex) ||
-  (count(tex, /[([{]/g) === count(tex, /[)\]}]/g) && !/[\p{L}\p{N}] +[\p{L}\p{N}]|\*\*|"|^\s*[;,:)]/u.test(tex) &&
+  (count(tex, /[([{]/g) === count(tex, /[)\]}]/g) && !/[\p{L}\p{N}] +[\p{L}\p{N}]|\*\*|"|^\s*[;,:)]/u.test(withoutArguments(tex)) &&
     /[\p{L}\p{N}]/u.test(tex) && /(?:[\p{L}\p{N})\]}|!'%°]|\^.|\d\.)\s*$/u.test(tex));
 
 // SQL has the body of a function between such signs.
 const isDisplay = (tex) => /\\[a-z]{2}/i.test(tex) ||
-  (!/;\s*$|\p{L}{2}\s+[\p{L}\p{N}]/mu.test(tex) && (tex.includes('\n') || isFormula(tex)));
+  (!/;\s*$|\p{L}{2}\s+[\p{L}\p{N}]/mu.test(withoutArguments(tex)) && (tex.includes('\n') || isFormula(tex)));
 
 const formula = (display, applies) => ({ tex }, source, before) =>
   applies(tex, before) && [['tex', { tex, display, source }, [source]]];
@@ -49,6 +54,8 @@ const RULES = [
     formula(true, (tex, before) => /^\s|[=+^]|\\[a-z]{2}/.test(tex) && standsAlone(tex, before))],
   [raw`\\\((?<tex>[^]+?)\\\)`, formula(false, standsAlone)],
   [DOLLARS, formula(false, isFormula)],
+  // A word at the beginning is prose or a command after a shell's prompt, unless it gets a value.
+  [SPACED_DOLLARS, formula(false, (tex) => isFormula(tex) && !/^(?:\p{L}\p{Ll}+|\p{Lo}+)(?:$| [^=\\])/u.test(tex))],
   [raw`(?<=^|[\s(])\\\$(?=\d)`, (_, source) => [['drawn', { source }, ['$']]]],
   [raw`(?<![!\w\])])\[(?<label>[^[\]\n]+)\]\((?<target>${ADDRESS})\)`,
     ({ label, target }) => [...inline(label), ' (', link(target), ')']],
