@@ -23,6 +23,7 @@ FAULTY = (
     f"# Your choice\n\n\x1b[2J\x1b]52;c;eA==\x07{HOSTILE}\n\n![x](http://127.0.0.1:9/x.png) "
     f"Z{chr(0x30D) * 200}\n\n{LONG_WORD}\n\n```\nopen fence"
 )
+CLASS_AT = "([x, y]) => document.elementFromPoint(x, y).className"
 
 
 def choice_of(turn):
@@ -62,6 +63,17 @@ class Drafts(ChatTest):
         self.models.release()
         self.assertEqual(answer(turn), "One two three four five six")
         self.assertEqual((turn.locator(".progress").count(), self.new_rounds()), (0, 1))
+
+    def test_no_draft_sticks_out_beside_the_field(self):
+        page = self.chat(viewport={"width": 1500, "height": 420})
+        cards = self.judging(page).locator(".progress > .side-by-side")
+        field, wide = page.locator(".composer").bounding_box(), cards.bounding_box()
+        self.assertLess(wide["x"], field["x"])
+        page.evaluate("(by) => scrollBy(0, by)", wide["y"] - field["y"])
+        for x in wide["x"] + 20, wide["x"] + wide["width"] - 20:
+            self.assertEqual(page.evaluate(CLASS_AT, [x, field["y"] + 30]), "composer")
+        self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), 1500)
+        page.screenshot(path=self.screenshots() / "chat-ground.png")
 
     def test_hostile_drafts_stay_in_their_columns(self):
         page = self.chat()

@@ -98,7 +98,7 @@ export class Composer {
       onsubmit: (event) => event.preventDefault(),
     }, this.problem, this.budget, h('div', { class: 'box' }, this.attached.element, this.question,
       h('div', { class: 'tools' }, iconButton('attach', 'Attach pictures or documents', () => chooser.click()),
-        chooser, this.toggle, this.picker.menu, this.button),
+        chooser, this.toggle, this.picker.button, this.button),
       this.options));
     this.acceptDrops(signal);
     this.setState(turns);

@@ -4,6 +4,7 @@
 import { get, getOnce } from '../api.js';
 import { errorNotice, fill, h, words } from '../dom.js';
 import { estimateInWords } from '../format.js';
+import { icon } from '../icons.js';
 import { member, namesInRoster, oneWord } from '../names.js';
 
 const COUNCIL = '*', OTHER = '?';  // values of the menu, which no member's name can equal
@@ -21,10 +22,10 @@ function rolesOf({ worker, evaluator, answer_provider: answers, judge_provider: 
   return [worker ? role('answers', answers) : 'does not answer', ' · ', evaluator ? role('judges', judges) : 'does not judge'];
 }
 
-const withPrice = (label, usd, prices, nodes) =>
-  [label, estimateInWords(usd, prices, nodes.map((node) => node.model_family))].filter(Boolean).join(' · ');
+const priceOf = (usd, prices, nodes) => estimateInWords(usd, prices, nodes.map((node) => node.model_family));
+const optionOf = ({ value, label, price }) => h('option', { value }, [label, price].filter(Boolean).join(' · '));
 
-/** Its `menu` has the whole council and each model. Its `panel` has a box for each member. */
+/** Its `button` opens the `menu`, which has the whole council and each model. Its `panel` has a box for each member. */
 export class MemberPicker {
   /** changed(isSolo) runs after the user has changed `choice`. `isSolo`: the user has clicked one model of the menu. */
   constructor(choice, changed, signal) {
@@ -33,6 +34,9 @@ export class MemberPicker {
     this.menu = h('select', {
       'aria-label': 'Model', title: 'The model, and the estimated price of a short question', oninput: () => this.onMenu(),
     });
+    // A closed <select> cuts the end of its text, which is the price. So it lies invisibly above this copy.
+    this.shown = h('span', { class: 'chosen-model', 'aria-hidden': 'true' });
+    this.button = h('span', { class: 'model-menu' }, this.shown, icon('down'), this.menu);
     this.panel = h('div', { class: 'picker field', role: 'group', 'aria-label': 'Choice of members' });
     this.set(choice);
   }
@@ -88,14 +92,17 @@ export class MemberPicker {
     const soloOption = (node) => {
       const label = `${who.text(node.name)}${node.up ? '' : ' · offline'}`;
       const estimate = (node === chosen ? plainPrices : prices)?.solos?.find(({ agent }) => agent === node.name);
-      return [node.name, withPrice(label, estimate?.cost_usd, prices, [node])];
+      return { value: node.name, label, price: priceOf(estimate?.cost_usd, prices, [node]) };
     };
-    const options = [[COUNCIL, withPrice('Whole council', plainPrices?.data[0].cost_usd, prices, nodes)], ...solos.map(soloOption)];
-    if (choice && !chosen) options.push([OTHER, choice.map(labelOf).join(', ') || 'Choose a model']);
+    const council = { value: COUNCIL, label: 'Whole council', price: priceOf(plainPrices?.data[0].cost_usd, prices, nodes) };
+    const options = [council, ...solos.map(soloOption)];
+    if (choice && !chosen) options.push({ value: OTHER, label: choice.map(labelOf).join(', ') || 'Choose a model' });
     // New options would close the open menu.
-    if (JSON.stringify(options) !== this.shownOptions) fill(this.menu, options.map(([value, label]) => h('option', { value }, label)));
+    if (JSON.stringify(options) !== this.shownOptions) fill(this.menu, options.map(optionOf));
     this.shownOptions = JSON.stringify(options);
     this.menu.value = choice === null ? COUNCIL : chosen?.name ?? OTHER;
+    const { label, price } = options[this.menu.selectedIndex];
+    fill(this.shown, h('span', { class: 'name' }, label), price && h('span', { class: 'faint' }, price));
   }
 
   drawPanel() {
