@@ -364,6 +364,16 @@ const CheckReport::Result* AcceptedResultOf(const CheckReport& check) {
   return found == check.other_results.end() ? nullptr : &*found;
 }
 
+std::optional<Digest> AnswerIdOf(const RoundReport& report) {
+  const Query& query = report.proof.query;
+  const auto messages = AskedMessages(query);
+  const std::string_view text =
+      Trim(IsCheck(query) ? query.parent->winner : report.delivery.reply.text);
+  if (query.review || messages.empty() || text.empty()) return std::nullopt;
+  // A check leaves out the turns of earlier checks, so only the last message counts.
+  return Sha256(Concat(Sha256(messages.back().content).View(), text));
+}
+
 Json CheckJson(const CheckReport& check) {
   Json opinions = Json::array(), others = Json::array();
   for (const CheckReport::Opinion& one : check.opinions) {

@@ -59,6 +59,10 @@ std::optional<CheckReport> CheckOf(const RoundReport& report);
 // The other result that is worth reading: the first one that the judges accept, or null.
 const CheckReport::Result* AcceptedResultOf(const CheckReport& check);
 
+// Links an answer to its checks, which name no round: a digest of the last message and of the
+// delivered or checked text. No value for a review, or for a round without such a text.
+std::optional<Digest> AnswerIdOf(const RoundReport& report);
+
 Json CheckJson(const CheckReport& check);
 
 // The findings as an assistant's turn, in inert Markdown. REQUIRES: the round is a check.

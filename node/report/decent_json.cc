@@ -343,6 +343,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   if (report.earlier_round) json["earlier_round"] = report.earlier_round->Hex();
   if (report.later_round) json["later_round"] = report.later_round->Hex();
   if (const auto merge = MergeOf(report)) json["merge"] = MergeJson(*merge);
+  if (const auto id = AnswerIdOf(report)) json["answer_id"] = id->Hex();
   if (check) {
     // The members' answers keep their ranks, but none of them has won.
     for (const char* name : {"winner", "winner_model", "robust_score", "support", "flip_margin"}) {

@@ -33,6 +33,8 @@ MARKDOWN = """async (id) => {
 
 LONG = "".join(f"Paragraph {i} says **0.5 mg** a day.\n\n" for i in range(40)).strip()
 TOP = "(element) => element.getBoundingClientRect().top"
+IS_WHOLE = """(element) => element.scrollWidth <= element.clientWidth &&
+  element.getBoundingClientRect().right <= element.parentElement.getBoundingClientRect().right"""
 # emit(event) takes the place of the node's events.
 SCRIPTED_EVENTS = """const { fetch } = window;
 window.fetch = async (path, options) => (!path.includes('/events') ? fetch(path, options)
@@ -414,6 +416,37 @@ class Check(ChatTest):
         _, given, _, findings, _ = (text for _, text in self.models.heard())
         self.assertEqual(given, WRONG)
         self.assertIn("a tenth", findings)
+
+    def test_the_row_and_the_page_of_a_solo_have_its_check(self):
+        page = self.with_bob()
+        asked = "Is this dose right? " * 30
+        answer(turn := send(page, asked))
+        outcome(self.check(turn, consent=True))
+        self.cluster.call("POST", CHAT, question(asked, model="decent:alice"))  # another text
+        page.goto(f"{self.server.origin}/#/rounds")
+        rows = page.get_by_role("row").filter(has_text="Is this dose right?")
+        rows.nth(2).wait_for()
+        marks = [one.locator("[data-outcome=contradicted]").count() for one in rows.all()]
+        self.assertEqual(marks, [0, 1, 1])
+        page.screenshot(path=self.screenshots() / "check-rows.png")
+        other, check, solo = (one.get_by_role("link").get_attribute("href") for one in rows.all())
+        page.goto(f"{self.server.origin}/{solo}")
+        self.assertEqual(page.locator(".check-warning .error a").get_attribute("href"), check)
+        page.screenshot(path=self.screenshots() / "check-of-solo.png")
+        with page.expect_response("**/v1/rounds?*search=*"):
+            page.goto(f"{self.server.origin}/{other}")
+        page.locator(".exact").first.wait_for(state="attached")
+        self.assertEqual(page.locator(".check-warning > *").count(), 0)
+
+    def test_a_phone_shows_the_whole_price(self):
+        page = self.with_bob(viewport={"width": 320, "height": 700})
+        for name in None, "bob":
+            choose(page, name)
+            price = page.locator(".chosen-model > .faint")
+            self.assertTrue(menu(page).locator(":checked").inner_text().endswith(price.inner_text()))
+            self.assertTrue(price.evaluate(IS_WHOLE))
+        self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), 320)
+        page.screenshot(path=self.screenshots() / "chat-phone-price.png")
 
     def test_the_members_of_a_check_are_no_choice_for_its_follow_up(self):
         page = self.with_bob()

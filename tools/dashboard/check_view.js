@@ -9,6 +9,15 @@ const KINDS = { confirmed: 'ok', contradicted: 'error', doubted: 'warn' };
 export const outcomeBadge = ({ outcome, headline }) =>
   h('span', { class: 'badge', 'data-outcome': outcome, title: headline }, outcome.replace('_', ' '));
 
+/** The banner above a checked answer, if the check speaks against it. `findings`: a button or link that leads to them. */
+export const checkWarning = ({ outcome, headline }, findings) => ['contradicted', 'doubted'].includes(outcome) &&
+  notice(KINDS[outcome], h('p', {}, h('strong', { class: 'headline' }, headline), 'The council has checked this answer. ', findings));
+
+/** The latest finished check of each answer, by `answer_id`. `rounds`: from listRounds() with their results, newest first. */
+export const latestChecks = (rounds) => new Map(rounds
+  .filter(({ status, result }) => status === 'decided' && result?.check && result.answer_id)
+  .map((round) => [round.result.answer_id, round]).reverse());
+
 /** `offered`: an element with a member's answer, or nothing. */
 export function checkView({ outcome, headline, detail, opinions, other_results: others, missing }, who, offered) {
   const list = (title, name, items) => items.length > 0 && h('div', { class: name }, h('strong', {}, title), h('ul', {}, items));

@@ -1,6 +1,7 @@
 // The page of one round: its events while it runs, and its proof when it is certified.
 
-import { followEvents, get, getOnce, poll } from './api.js';
+import { followEvents, get, getOnce, listRounds, poll } from './api.js';
+import { checkWarning, latestChecks, outcomeBadge } from './check_view.js';
 import {
   announce, causeList, errorNotice, fill, fold, h, longText, notice, section, visible, words,
 } from './dom.js';
@@ -14,17 +15,19 @@ import { recentNames } from './recent_names.js';
 import { Timeline } from './timeline.js';
 
 const PAUSE_MS = 2000;
+const SEARCHED_LETTERS = 50, SEARCHED_ROUNDS = 100;
 // A larger proof needs a click, to save mobile data.
 const MAX_BYTES_WITHOUT_CLICK = 16 * 2 ** 20;
 
 export async function render(main, { signal, parts: [id] }) {
   const head = h('div', { class: 'round-head' }, h('p', { class: 'hint' }, 'Loading the round…'));
   const facts = h('div', {});
+  const checkBox = h('div', { class: 'check-warning' });
   const timelineBox = h('div', {});
   const proofBox = h('div', { class: 'proof' });
   const evidenceBox = h('div', {});
   const events = fold('Timeline', timelineBox);
-  fill(main, h('div', { class: 'round' }, h('h1', {}, `Round ${shortId(id)}`), head, facts, evidenceBox, proofBox, events));
+  fill(main, h('div', { class: 'round' }, h('h1', {}, `Round ${shortId(id)}`), head, facts, checkBox, evidenceBox, proofBox, events));
 
   let round = await get(`/v1/rounds/${id}`, signal);
   const show = () => {
@@ -32,6 +35,7 @@ export async function render(main, { signal, parts: [id] }) {
     fill(facts, runningFacts(round));
   };
   show();
+  showCheck(checkBox, round, signal);
   let nameOf = await namesOf(round, signal);
   const showEvidence = () => fill(evidenceBox, evidence(round.evidence ?? [], nameOf));
   showEvidence();
@@ -98,6 +102,21 @@ export async function render(main, { signal, parts: [id] }) {
     if (!ended) timeline.draw();
     return true;
   }, PAUSE_MS, signal);
+}
+
+// A check names no round, so the page searches the later rounds with this question.
+async function showCheck(box, { decent, question, started_unix_ms: since }, signal) {
+  if (!decent?.answer_id || decent.check) return;
+  const search = question === '(picture)' ? '' : [...question].slice(0, SEARCHED_LETTERS).join('');
+  try {
+    const { data } = await listRounds({ search, since_unix_ms: since, limit: SEARCHED_ROUNDS, expand: 'result', signal });
+    const round = latestChecks(data).get(decent.answer_id);
+    if (!round) return;
+    const findings = h('a', { href: `#/rounds/${round.id}` }, 'Read the findings');
+    fill(box, checkWarning(round.result.check, findings) || h('p', {}, outcomeBadge(round.result.check), ' ', findings));
+  } catch (error) {
+    if (!signal.aborted) fill(box, h('p', { class: 'hint' }, 'The checks of this answer are not available: ', words(error.message)));
+  }
 }
 
 function eventsProblem(error) {

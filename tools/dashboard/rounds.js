@@ -1,7 +1,7 @@
 // The list of rounds, which the node searches and folds.
 
 import { getOnce, listRounds, poll } from './api.js';
-import { outcomeBadge } from './check_view.js';
+import { latestChecks, outcomeBadge } from './check_view.js';
 import { levelBadge } from './confidence_view.js';
 import {
   announce, errorNotice, field, fill, h, notice, select, visible, words,
@@ -73,11 +73,12 @@ function winnerCell(round) {
 
 // Most rounds are decided, so only the other states have a word.
 function confidenceCell(round) {
-  const { status, result, confidence } = round;
+  const { status, result, confidence, checked } = round;
   if (status !== 'decided') return statusBadge(round);
   if (result?.check) return outcomeBadge(result.check);
   const isUncompared = confidence?.level === 'medium' && result?.confidence?.basis === 'good_scores';
-  return levelBadge(confidence?.level, isUncompared ? levelInWords(result.confidence) : confidence?.level) || dash('none');
+  const level = levelBadge(confidence?.level, isUncompared ? levelInWords(result.confidence) : confidence?.level);
+  return checked ? [level, ' ', outcomeBadge(checked)] : level || dash('none');
 }
 
 const sizeOf = (round) => round.run?.rounds ?? 1;
@@ -160,7 +161,8 @@ export async function render(main, { signal }) {
     const found = list.rounds.filter((round) => !typed.status || round.status === typed.status);
     const loaded = plural(total(list.rounds), isFiltered() ? 'matching round' : 'round');
     back.hidden = !typed.run;
-    table.update(found);
+    const checks = latestChecks(list.rounds);
+    table.update(found.map((round) => ({ ...round, checked: checks.get(round.result?.answer_id)?.result.check })));
     table.element.hidden = found.length === 0;
     older.hidden = !list.hasMore;
     const reach = list.hasMore ? 'the latest ' : 'all ';

@@ -1,6 +1,6 @@
 // One question of a conversation, with its progress, answer or error.
 
-import { checkView, outcomeBadge } from '../check_view.js';
+import { checkView, checkWarning, outcomeBadge } from '../check_view.js';
 import { confidenceWarning, objectionCount, summaryView } from '../confidence_view.js';
 import { errorNotice, fill, h, longText, notice, onRequest, words } from '../dom.js';
 import { copyButton, icon, iconButton } from '../icons.js';
@@ -86,14 +86,6 @@ function absenceHints(turn, hasLine) {
     `No ${part} from `, who.all(agents), cause && [': ', words(cause)], onRequest(original)));
 }
 
-const CHECK_WARNINGS = new Map([['contradicted', 'error'], ['doubted', 'warn']]);
-
-// The findings can be far below the answer. show(): scrolls to them, or is false if another version has them.
-function checkWarning({ outcome, headline: text }, show) {
-  return CHECK_WARNINGS.has(outcome) && notice(CHECK_WARNINGS.get(outcome),
-    h('p', {}, h('strong', { class: 'headline' }, text), 'The council has checked this answer. ', show && button('Read the findings', show)));
-}
-
 const nodeWarnings = ({ warnings = [] }) =>
   warnings.map(({ code, message }) => h('p', { class: 'hint', 'data-warning': code }, words(message)));
 
@@ -177,7 +169,7 @@ export class TurnView {
     if (check) {
       const badge = outcomeBadge(check.answer.facts.check), show = () => this.on.showTurn(check.key);
       fill(this.verdict, badge, check.isShown ? button('Show the findings', show) : 'in another version');
-      fill(this.banner, checkWarning(check.answer.facts.check, check.isShown && show));
+      fill(this.banner, checkWarning(check.answer.facts.check, check.isShown && button('Read the findings', show)));
     } else {
       fill(this.banner);
       fill(this.verdict, isOffered && ['unchecked', button([icon('members'), 'Check with the council'], this.on.check)]);

@@ -28,13 +28,6 @@ std::optional<CheckedBundle> FetchCheck(const RoundId& id, const OnlineSetup& se
   return std::move(found->bundle);
 }
 
-// A check leaves out the turns of earlier checks, so only the last message is compared.
-bool IsCheckOf(const Query& check, const RoundReport& report) {
-  return Trim(check.parent->winner) == Trim(report.delivery.reply.text) &&
-         !AskedMessages(check).empty() &&
-         AskedMessages(check).back().content == AskedMessages(report.proof.query).back().content;
-}
-
 std::string EntryOf(const RoundReport& report, const Screen& screen) {
   const CheckReport check = CheckOf(report).value();
   std::vector<std::string> members;
@@ -63,8 +56,8 @@ std::string OutcomeOfStoredCheck(const RoundId& check, const OnlineSetup& setup)
 std::string DescribeKnownChecks(const RoundReport& report, const OnlineSetup& setup,
                                 const Screen& screen) {
   const Query& query = report.proof.query;
-  if (!report.has_answer() || IsCheck(query) || query.review || AskedMessages(query).empty())
-    return "";
+  const std::optional<Digest> answer = AnswerIdOf(report);
+  if (!answer || IsCheck(query)) return "";
   const RoundFilter filter{
       .limit = known_checks::kSearchedRounds,
       .search = std::string(
@@ -76,8 +69,7 @@ std::string DescribeKnownChecks(const RoundReport& report, const OnlineSetup& se
   for (const RoundSummary& round : found->value.rounds) {
     if (round.ending != "check") continue;
     const std::optional<CheckedBundle> check = known_checks::FetchCheck(round.id, setup);
-    if (check && known_checks::IsCheckOf(check->query, report))
-      text += known_checks::EntryOf(*check, screen);
+    if (check && AnswerIdOf(*check) == answer) text += known_checks::EntryOf(*check, screen);
   }
   return text;
 }
