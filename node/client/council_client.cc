@@ -24,8 +24,6 @@ constexpr absl::Duration kBundleTimeout = absl::Seconds(60);
 constexpr size_t kPage = 100;
 constexpr size_t kMaxEventBytes = 1 << 20;
 constexpr char kAssuranceRequired[] = "assurance_required";
-constexpr char kNoFilters[] =
-    "the node's release cannot search or filter its rounds; upgrade the node, or ask another one";
 constexpr char kWithDrafts[] = "?drafts=true";
 
 std::string PathOf(const RoundId& round, const char* rest = "") {
@@ -239,7 +237,6 @@ absl::StatusOr<FoundRounds> CouncilClient::FindRounds(const RoundFilter& filter)
                                  after ? "&after=" + after->Hex() : "", ParametersOf(filter))};
     if (!filter.search.empty()) call.timeout = kBundleTimeout;
     const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, call));
-    if (MessageOf(json.status()).starts_with("unknown parameter")) return InvalidArgument(kNoFilters);
     if (!json.ok()) return json.status();
     const Json& page = ItemsAt(*json, {"data"});
     for (const Json& one : page) {
@@ -275,8 +272,7 @@ absl::StatusOr<std::vector<CostEstimate>> CouncilClient::GetEstimates(
   auto estimates = ListOf<CostEstimate>(reply);
   if (!estimates.ok()) return estimates;
   if (estimates->empty()) return absl::InternalError("the node returned no estimate");
-  // Nodes up to release 0.11 send neither field.
-  estimates->front().includes_thinking = ValueAt(*reply, {"includes_thinking"}) != Json(false);
+  estimates->front().includes_thinking = ValueAt(*reply, {"includes_thinking"}) == true;
   for (const Json& member : ItemsAt(*reply, {"members"})) {
     const auto number = [&](const char* name) {
       const Json& value = ValueAt(member, {name});
@@ -296,15 +292,7 @@ absl::StatusOr<Json> CouncilClient::GetUsage(int64_t since_unix_ms) const {
 
 absl::StatusOr<Json> CouncilClient::GetMembers(int64_t since_unix_ms) const {
   const std::string path = Concat("/v1/members?since_unix_ms=", since_unix_ms);
-  absl::StatusOr<Json> json =
-      JsonOf(Perform(address_, options_, {.path = path, .timeout = kBundleTimeout}));
-  // Earlier releases ignore the parameter.
-  if (json.ok() && since_unix_ms != 0 && !json->contains("since_unix_ms")) {
-    return InvalidArgument(kNoFilters);
-  }
-  if (!absl::IsNotFound(json.status())) return json;
-  return absl::NotFoundError(
-      "the node's release has no record of the members; upgrade the node, or ask another one");
+  return JsonOf(Perform(address_, options_, {.path = path, .timeout = kBundleTimeout}));
 }
 
 absl::StatusOr<NodeStatus> CouncilClient::GetStatus() const {

@@ -57,26 +57,26 @@ class CouncilClient {
   // `holds_call`: as Council::HoldCall.
   absl::StatusOr<RoundSummary> GetRound(const RoundId& round, bool holds_call = false) const;
   absl::StatusOr<std::vector<RoundSummary>> ListRounds(size_t limit) const;  // newest first
-  // Reads all pages up to the limit. Nodes before 0.5 reject each filter with INVALID_ARGUMENT.
+  // Reads all pages up to the limit.
   absl::StatusOr<FoundRounds> FindRounds(const RoundFilter& filter) const;
   absl::StatusOr<std::string> GetBundle(const RoundId& round) const;
   // For the whole council and each committee. `only_judge`: the question has candidates.
   // `members`: as in Query.
   absl::StatusOr<std::vector<CostEstimate>> GetEstimates(
       size_t question_bytes, bool only_judge, const std::vector<std::string>& members = {}) const;
-  // The reply of GET /v1/members, an object. NOT_FOUND if the node's release lacks the route.
+  // The reply of GET /v1/members, an object.
   absl::StatusOr<nlohmann::ordered_json> GetMembers(int64_t since_unix_ms = 0) const;
   absl::StatusOr<nlohmann::ordered_json> GetUsage(int64_t since_unix_ms) const;  // 0: today
   // The body of any route, which can take as long and be as large as a bundle.
   absl::StatusOr<std::string> Get(const std::string& path) const;
   absl::StatusOr<NodeStatus> GetStatus() const;
   absl::StatusOr<std::vector<PublicKey>> ListKeys() const;  // of the node's present roster
-  // Adds the guard that the node demands from this client. Nodes before 0.5 do not state it.
+  // Adds the guard that the node demands from this client.
   absl::Status AddGuard(ToolOffer& offer) const;
   // The members to which the node limits the API key. No value without a limit, or without a key.
   absl::StatusOr<std::optional<MemberList>> GetMembersOfKey() const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
-  absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;  // NOT_FOUND before 0.3
+  absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;
   absl::StatusOr<std::vector<StoredEvidence>> ListEvidence() const;  // without their bytes
   absl::StatusOr<std::string> GetEvidence(const std::string& id) const;
   // Calls `on_event` for each event after `after_seq`, until the last event (OK) or `deadline`.

@@ -133,8 +133,7 @@ absl::Status OperatorClient::Reload(std::vector<std::string>* needs_restart) con
   if (reply.ok() && needs_restart != nullptr) {
     *needs_restart = reply->value("needs_restart", std::vector<std::string>());
   }
-  if (!absl::IsNotFound(reply.status())) return reply.status();
-  return absl::FailedPreconditionError("the running node's release cannot reload; restart the node");
+  return reply.status();
 }
 
 absl::StatusOr<uint64_t> OperatorClient::Backup(const std::string& directory) const {
@@ -162,9 +161,6 @@ absl::StatusOr<RecoveryStep> OperatorClient::RecoverRounds(const std::string& pe
                                                            const std::string& cursor) const {
   const auto reply = CallNode(address_, "POST", "/admin/rounds/recover",
                               {{"peer", peer}, {"cursor", cursor}}, absl::InfiniteDuration());
-  if (absl::IsNotFound(reply.status())) {
-    return absl::NotFoundError("the running node's release cannot recover rounds; restart the node");
-  }
   if (!reply.ok()) return reply.status();
   return RecoveryStep{CountAt(*reply, {"recovered"}).value_or(0), CountAt(*reply, {"rejected"}).value_or(0),
                       TextAt(*reply, {"rejection"}), TextAt(*reply, {"cursor"})};

@@ -18,7 +18,7 @@ namespace {
 using Reasons = std::vector<std::pair<std::string, absl::Status>>;
 
 constexpr absl::Duration kPause = absl::Milliseconds(500);  // after each node has failed once
-constexpr size_t kNewestRounds = 100, kMaxSearchedRounds = 20'000;
+constexpr size_t kNewestRounds = 100;
 
 // Whether a round with an obstacle only waits for members that are at work.
 bool ProofFollows(const CouncilClient& client, const RoundId& round, const Roster* trusted) {
@@ -244,9 +244,6 @@ absl::StatusOr<RoundId> FindRound(const CouncilClients& clients, const std::stri
     auto rounds = client->FindRounds({.limit = kNewestRounds});
     if (rounds.ok() && std::ranges::none_of(rounds->rounds, matches)) {
       rounds = client->FindRounds({.id_prefix = prefix});
-    }
-    if (absl::IsInvalidArgument(rounds.status())) {  // a node before 0.5
-      rounds = client->FindRounds({.limit = kMaxSearchedRounds});
     }
     if (!rounds.ok()) {
       reasons.emplace_back(client->url(), rounds.status());

@@ -169,7 +169,7 @@ absl::StatusOr<std::string> ArchiveExchange::Call(const PublicKey& peer, Type ty
   replies_.erase(waiting);
   if (!sent) {
     return absl::UnavailableError(
-        "it is offline, has no direct link, or runs a release before 0.8");
+        "it is offline, or has no direct link");
   }
   if (!reply) return absl::DeadlineExceededError("it did not reply in time");
   if (reply->type == Type::kError) return absl::DataLossError("it cannot read its database");

@@ -93,9 +93,7 @@ class Auditor {
       absl::Status& error = report_.errors[source];
       if (!error.ok()) continue;
       const absl::StatusOr<std::string> reply = GetSigned(source, request, nullptr);
-      error = absl::IsNotFound(reply.status())
-                  ? absl::NotFoundError("the node's release keeps no history; upgrade the node")
-                  : reply.status();
+      error = reply.status();
       for (const Note& head : ParseNotes(reply.value_or("")).value_or(std::vector<Note>{})) {
         const std::optional<NodeIndex> member = roster_.FindKey(head.checkpoint.origin.owner);
         if (!member) {

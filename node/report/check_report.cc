@@ -22,8 +22,6 @@
 namespace decentd {
 namespace {
 
-// Nodes of 0.8 abstain with these words from each check once their model has changed.
-constexpr std::string_view kAbstentionOfChangedModel = "its model or server has changed";
 constexpr std::string_view kUnconfirmedField = "unconfirmed_field";
 
 // The counts from which the outcome follows.
@@ -315,8 +313,6 @@ std::vector<std::string> MissingFromCheck(const RoundReport& report) {
   for (const ReportedPhase& phase : report.phases) {
     for (const Cause& cause : phase.causes) {
       lines.push_back(DescribeCause(cause, report.proof.roster, phase.phase));
-      if (!ContainsAny(cause.text, {kAbstentionOfChangedModel})) continue;
-      lines.back() += " (a node of version 0.8 then abstains from each check; upgrade it)";
     }
   }
   return lines;

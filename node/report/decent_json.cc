@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "node/proof/facts.h"
-#include "node/proof/flip_margin.h"
 #include "node/proof/objections.h"
 #include "node/report/check_report.h"
 #include "node/report/choice_report.h"
@@ -338,7 +337,6 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   }
   json["pictures"] = PicturesJson(bundle.query);
   SetBill(report.bill, json);
-  json["flip_margin"] = OrNull(FlipMargin(bundle, bundle.verdict.rule, bundle.aggregate));
   if (!report.ignored.empty()) json["ignored"] = report.ignored;
   if (report.earlier_round) json["earlier_round"] = report.earlier_round->Hex();
   if (report.later_round) json["later_round"] = report.later_round->Hex();
@@ -346,7 +344,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   if (const auto id = AnswerIdOf(report)) json["answer_id"] = id->Hex();
   if (check) {
     // The members' answers keep their ranks, but none of them has won.
-    for (const char* name : {"winner", "winner_model", "robust_score", "support", "flip_margin"}) {
+    for (const char* name : {"winner", "winner_model", "robust_score", "support"}) {
       json[name] = nullptr;
     }
     json["check"] = CheckJson(*check);

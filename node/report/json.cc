@@ -340,13 +340,7 @@ Json Written(T value) {  // a copy, because Fields serves both directions
 
 }  // namespace
 
-Json ToJson(const RoundSummary& round) {
-  Json json = Written(round);
-  const Json panel = {{"answer", json["workers"]}, {"sheet", json["evaluators"]}};
-  json["panel"] = (round.workers | round.evaluators).Empty() ? Json() : panel;  // of 31b3fe3
-  return json;
-}
-
+Json ToJson(const RoundSummary& round) { return Written(round); }
 Json ToJson(const NodeStatus& status) { return Written(status); }
 Json ToJson(const RosterStatus& roster) { return Written(roster); }
 Json ToJson(const MemberPace& member) { return Written(member); }
@@ -359,7 +353,6 @@ Json ToJson(const StoredEvidence& evidence) {
 
 Json ToJson(const RoundEvent& event) {
   Json json = Written(event);
-  json["ts"] = event.unix_ms;  // of 31b3fe3
   for (auto field = json.begin(); field != json.end();) {
     field = field->is_null() || *field == false ? json.erase(field) : std::next(field);
   }

@@ -29,10 +29,9 @@ absl::StatusOr<RosterProposal> ProposalFromJson(const Json& json) {
     json.at("approved").get_to(proposal.approved);
     json.at("removes_this_node").get_to(proposal.removes_this_node);
     json.at("line").get_to(proposal.line);
-    // Releases up to 5bc09267 lack these.
-    proposal.members_needed = json.value("members_needed", 0);
-    proposal.missing_members = json.value("missing_members", std::vector<std::string>());
-    proposal.needs_retire = json.value("needs_retire", false);
+    json.at("members_needed").get_to(proposal.members_needed);
+    json.at("missing_members").get_to(proposal.missing_members);
+    json.at("needs_retire").get_to(proposal.needs_retire);
   } catch (const Json::exception& error) {
     return absl::InternalError(std::string("invalid proposal in the reply: ") + error.what());
   }

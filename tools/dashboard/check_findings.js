@@ -6,15 +6,10 @@ import { markedFindings } from './proof/check_words.js';
 import { inert } from './proof/review_markdown.js';
 import { withMissing } from './report.js';
 
-// Nodes of 0.8 abstain with these words from each check once their model has changed.
-const CHANGED_MODEL = 'its model or server has changed';
 const HIDDEN = /[\p{Cc}\p{Z}]+|[^\P{Cf}\u200c\u200d]+/gu;  // scripts and emoji need the two joiners
 
 // Chats read "\[0\]" as a formula. Without an opening bracket, a closing one forms no link.
 const inertLine = (words) => inert(words.replaceAll(HIDDEN, ' '), ']');
-
-const withAdvice = (cause) => (cause.includes(CHANGED_MODEL)
-  ? `${cause} (a node of version 0.8 then abstains from each check; upgrade it)` : cause);
 
 /** The object `check` of a node's report. */
 export function findingsOf(report) {
@@ -22,7 +17,7 @@ export function findingsOf(report) {
   const names = roster.nodes.map(({ name }) => name);
   const causes = report.verdict.outcome === 'cancelled' ? []
     : [...causesOf(answers, 'models', names), ...causesOf(sheets, 'judges', names)];
-  const missing = [...causes.map(withAdvice), ...unread.map((name) => `the judge ${name} has not read the whole text`)];
+  const missing = [...causes, ...unread.map((name) => `the judge ${name} has not read the whole text`)];
   return { ...check, missing };
 }
 

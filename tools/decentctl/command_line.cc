@@ -20,7 +20,6 @@
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/hook/commands.h"
-#include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/help_layout.h"
 #include "tools/decentctl/online_commands.h"
 
@@ -182,7 +181,6 @@ int RunCommandLine(int argc, char** argv, const char* version) {
   AddHelpCommand(app, context);
   app.get_subcommand("setup-containers")->group("");  // hidden, because only containers run it
   AddExamplesOfGroups(app);
-  AddOtherOldFlags(app, context);
   AllowTextAfterHyphens(*app.get_subcommand("ask"));
   app.footer(kFirstSteps);  // last, because commands inherit it when they are added
 

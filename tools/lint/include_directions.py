@@ -96,7 +96,7 @@ LAYERS = {
     "node/api/": {"routes/": ANYTHING},
     "tools/decentctl/": {
         "command_line.cc": ANYTHING,
-        "": ("base/", "view/", "compat/", "secrets/"),
+        "": ("base/", "view/", "secrets/"),
         "table/": ("asking/",),
         # The jobs know neither each other nor the commands.
         "batch/": ("asking/", "table/"),

@@ -115,8 +115,8 @@ std::optional<ApiError> WhyNotOwnQuery(const ApiAccess& access, const Call& call
     return std::nullopt;
   }
   return FromStatus(absl::PermissionDeniedError(
-      "a key with the scope 'ask' can submit only its own queries; use decentctl 0.6 or later, or "
-      "send the header Decent-Asker-Signature"));
+      "a key with the scope 'ask' can submit only its own queries; use decentctl, or send the "
+      "header Decent-Asker-Signature"));
 }
 
 std::optional<ApiError> ClaimRound(const ApiAccess& access, const PublicKey& client,

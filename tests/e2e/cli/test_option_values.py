@@ -61,7 +61,6 @@ class EachOption(unittest.TestCase):
             ("ask", "--guard", "--guard", ",", "-m", "alice"),
             ("ask", "--guard", "--guard=,", "-m", "alice"),
             ("rounds", "--search", "--search=", "--json"),  # without the default command `ls`
-            ("drill", "--liars", "--liars=", "--json"),  # hidden
         ):
             self.assert_rejected("decentctl", [command], option, *words)
 

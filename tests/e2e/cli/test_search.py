@@ -7,8 +7,7 @@ import unittest
 from unittest import mock
 
 from batch_runs import around_noon, run_batch
-from canned_server import canned_server
-from exit_statuses import REFUSED, USAGE
+from exit_statuses import USAGE
 from fake_model import FakeModel
 from hook_events import event
 from http_cluster import HttpCluster
@@ -75,21 +74,6 @@ class Search(unittest.TestCase):
         self.assertIn(str(tokens), self.shown("members", "--since", "7d", columns=60))
         later = decentctl_json("members", "--since", "2999-01-01", *self.cluster.at())
         self.assertEqual((later["rounds"], later["total"]["cost_usd"]), (0, 0))
-
-    def test_an_earlier_release_lists_but_does_not_filter(self):
-        def as_release_0_4(request):
-            if re.search(r"rounds\?.*(search|since|fold|id_prefix)", request.path):
-                return 400, {}, {"error": {"message": "unknown parameter: 'x'"}}
-            reply = self.cluster.call("GET", request.path.split("?")[0])[2]
-            reply.pop("since_unix_ms", None)
-            return 200, {}, reply
-
-        with canned_server(as_release_0_4) as node:
-            at = ["--node", node.url]
-            for command in "rounds ls --search a", "rounds ls --since 1d", "members --since 1d":
-                self.assertEqual(decentctl(*command.split(), *at, expect=REFUSED).stdout, "")
-            with mock.patch.object(self.cluster, "at", lambda: at):
-                self.assertIn(self.old[:8], self.shown("rounds", "ls"))
 
 
 if __name__ == "__main__":

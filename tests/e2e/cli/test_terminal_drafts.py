@@ -90,7 +90,7 @@ class Waiting(unittest.TestCase):
         return re.search(r"rounds show (\w+)", left.stderr)[1]
 
     def round_ids(self):
-        return {one["round_id"] for one in self.home.json("rounds", "ls")["rounds"]}
+        return {one["id"] for one in self.home.json("rounds", "ls")["rounds"]}
 
     def config_with_silent_node(self):
         """The first address accepts connections, but does not reply."""

@@ -10,7 +10,6 @@ import subprocess
 import threading
 import unittest
 from unittest import mock
-from urllib.parse import parse_qs, urlsplit
 
 from canned_server import canned_server
 from fake_model import FakeModel
@@ -167,20 +166,6 @@ class Decentctl(WithNode):
         for self.size, ignored in (MIB, False), (2 * MIB, True):
             done = self.run_at(relay, "ask", "Why?")
             self.assertEqual(done.returncode == 0, ignored, done.stderr)
-
-    def test_the_search_for_a_short_id_ends(self):
-        numbers = itertools.count()
-
-        def page(request):
-            query = parse_qs(urlsplit(request.path).query)
-            if query.keys() - {"limit", "after"}:  # as release 0.4 replies
-                return 400, {}, {"error": {"message": "unknown parameter"}}
-            size = int(query["limit"][0])
-            rounds = [{"id": f"{next(numbers):064x}"} for _ in range(size)]
-            return 200, {}, {"data": rounds, "has_more": True}
-
-        self.assertGreater(self.run_at(page, "rounds", "show", "ffff").returncode, 0)
-        self.assertEqual(next(numbers), 100 + 20_000)
 
     def test_a_long_name_of_a_model(self):
         home, model = Home(self), "openai/" + "m" * 2001

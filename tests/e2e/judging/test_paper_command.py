@@ -38,8 +38,9 @@ class PaperCommand(unittest.TestCase):
         self.assertNotEqual(table["scores"], table["plain_medians"])
         self.assertEqual((len(table["digests"]), len(set(table["digests"].values()))), (19, 1))
         proof = self.out / "table1.proof", "--roster", self.out / "table1.yaml"
-        ranking = decentctl_json("verify", *proof)["ranking"]
-        self.assertEqual([one["node"] for one in ranking], [f"w{i}" for i in table["order"]])
+        agents = decentctl_json("verify", *proof)["agents"]
+        ranks = {one["agent"]: one["answer"]["rank"] for one in agents if one["answer"]}
+        self.assertEqual(sorted(ranks, key=ranks.get), [f"w{i}" for i in table["order"]])
         timeouts = [(seconds - 6) // 30 for seconds in results["figure_7"]]  # two calls need 6 s
         self.assertEqual(timeouts, [0, 1, 1, 1])
         right = [order[0] in (1, 2, 3, 6, 7) for order, _ in results["figure_8"]]

@@ -395,14 +395,13 @@ class Changes(ReviewCase):
         self.assertNotIn("PRIVATE", self.models.prompts[0])
         self.assert_gate({"fault_a"}, "--", ".", cwd="src")
         self.assert_gate({"fault_a"}, "main..", "--", "b.py", "src")
-        self.assert_gate({"fault_a", "fault_c"}, "--", "main..HEAD")
         self.assertEqual(
             skipped(self.assert_gate(set(), "--exclude", "*.py", "--exclude=c.local")),
             dict.fromkeys(["src/a.py", "b.py", "c.local"], "excluded")
             | {"inner": "submodule", "a.psd": "lfs", "a.cjs.map": "generated"},
         )
         self.assertEqual(self.review("--estimate", "--", "b.py")[0]["files"], ["b.py"])
-        for wrong in ["--", "scr"], ["main", "src"], ["--base", ""], ["HEAD", "--staged"]:
+        for wrong in ["--", "main..HEAD"], ["--", "scr"], ["main", "src"], ["--base", ""], ["HEAD", "--staged"]:
             self.ctl("review", *wrong, expect=USAGE)
 
     def test_a_shallow_clone_without_the_ancestor_is_incomplete(self):

@@ -29,7 +29,7 @@ def change(members, *options):
     for member in members:
         member.run("roster", "approve", proposal["id"])
     for member in members:
-        member.wait(lambda m=member: m.status()["epoch"] == proposal["epoch"], "it switches")
+        member.wait(lambda m=member: m.status()["roster_epoch"] == proposal["epoch"], "it switches")
     return proposal["line"]
 
 
@@ -143,7 +143,7 @@ class SharedCouncil(unittest.TestCase):
         self.members[0] = hub
         for member in self.members:
             member.run(*advised(proposed, "join"), "--wait", 0)
-        self.alice.wait(lambda: self.alice.status()["epoch"] == 2, "it switches")
+        self.alice.wait(lambda: self.alice.status()["roster_epoch"] == 2, "it switches")
         new = self.ask()
         report = hub.json("rounds", "recover", "--wait", 100)
         self.assertTrue(report["complete"], report)

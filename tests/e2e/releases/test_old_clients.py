@@ -225,7 +225,6 @@ class OldClients(unittest.TestCase):
         )
         edit(self.council.client_config, "tls: false", f"tls: true\ntls_authority: {certificate}")
         self.ask()
-        self.ask("--node", f"tls://{self.alice.clients}")
 
 
 if __name__ == "__main__":

@@ -1,9 +1,7 @@
 """The recorded councils and home folders of earlier releases. Their programs are not needed."""
 
 import json
-import pathlib
 import subprocess
-import tempfile
 import unittest
 
 import stored_checks
@@ -335,38 +333,6 @@ class StoredReleases(unittest.TestCase):
         asked = home.ask()
         self.assertEqual((asked["rule"], asked["roster_epoch"]), ("members_first", 2))
         self.assertEqual(state_of_rule(), "ok")
-
-    def test_old_flags_choose_the_same_addresses(self):
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        init = ["init", "--name", "a", "--address", "127.0.0.1:7", "--dir"]
-        clients, gateway = ["--client-listen", "127.0.0.1:1"], ["--gateway", "127.0.0.1:2"]
-        for flags, ports in (clients, (1, 1)), (gateway, (1007, 2)), (gateway + clients, (1, 2)):
-            node = folder / str(sum(ports))
-            self.assertIn("--http-listen", PRESENT.run(*init, node, *flags).stderr)
-            shown = PRESENT.json("config", "show", "--dir", node)
-            self.assertEqual(
-                [shown[f"{name}.listen"]["value"] for name in ("clients", "http")],
-                [f"127.0.0.1:{port}" for port in ports],
-            )
-        PRESENT.run(*init, folder, *gateway, "--http-listen", "127.0.0.1:3", expect=USAGE)
-        PRESENT.run("client", "init", "--tls", "--dir", folder, "--node", "127.0.0.1:1")
-        self.assertIn("https://127.0.0.1:1", (folder / "client.yaml").read_text())
-
-    def test_the_drill_has_its_old_flag_and_fields(self):
-        with FakeModel() as models, StoredCouncil(WITH_GRPC, models) as council:
-            report = PRESENT.json(
-                "drill",
-                "--dir",
-                council.nodes[0].directory,
-                "--attack",
-                "inflate",
-                "--liars",
-                "3",
-                "--rounds",
-                "1",
-            )
-        self.assertEqual(report["counts"][-1]["liars"], 3)
-        self.assertIs(report["counts"][0]["rounds"][0]["winner_is_liar"], False)
 
     def test_both_programs_show_the_commit(self):
         for name in ("decentd", "decentctl"):

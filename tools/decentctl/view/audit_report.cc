@@ -35,7 +35,7 @@ int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
 }
 
 std::string RetentionInWords(const std::optional<history::StatedRetention>& kept) {
-  if (!kept) return "unknown, as for nodes before release 0.5";
+  if (!kept) return "unknown";
   std::vector<std::string> limits;
   if (kept->rounds != 0) limits.push_back(CountWithCommas(kept->rounds, "round"));
   if (kept->age_ms != 0) limits.push_back("age " + FormatDuration(kept->age_ms));

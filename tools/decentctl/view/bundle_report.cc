@@ -17,7 +17,6 @@
 #include "node/report/review_report.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/explanation.h"
-#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -381,7 +380,6 @@ Json RoundAsJson(const RoundReport& report) {
   json["ending"] = EndingName(report.delivery.ending);
   json["checks"] = ChecksAsJson(report.proof.checks);
   json["board"] = BoardJson(BoardOf(report));
-  AddOldProofFields(json, report);
   return json;
 }
 

@@ -135,10 +135,9 @@ std::string Tables(const Json& rows, const Screen& screen) {
   return Concat(results.Folded(0, screen.width), "\n", Costs(rows, screen.width, screen.terminal));
 }
 
-// Names each kind of cost that the sum lacks. Nodes before 0.5 send no total.
+// Names each kind of cost that the sum lacks.
 std::string Total(const Json& reply, size_t width, bool for_person) {
   const Json& total = ValueAt(reply, {"total"});
-  if (!total.is_object()) return "";
   std::string text =
       Concat("Total cost: ", Money(total, for_person), ". Tokens: ", Tokens(total), ".");
   if (const uint64_t count = Number(total, "unpriced_calls"); count > 0) {

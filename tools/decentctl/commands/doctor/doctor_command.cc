@@ -139,8 +139,7 @@ Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
 
 Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten,
                       const Invocation& invocation) {
-  // A node of a release before 0.4 has no history.
-  if (rewritten.ok() ? rewritten->empty() : absl::IsNotFound(rewritten.status())) return {};
+  if (rewritten.ok() && rewritten->empty()) return {};
   return {
       {State::kWarning, "history",
        rewritten.ok() ? "rewritten logs: " + Join(*rewritten, ", ") : MessageOf(rewritten.status()),

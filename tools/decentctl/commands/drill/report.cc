@@ -6,7 +6,6 @@
 #include "absl/strings/str_join.h"
 #include "nlohmann/json.hpp"
 #include "node/proof/delivery.h"
-#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -316,7 +315,6 @@ std::string ToJson(const Report& report) {
   }
   if (!report.tested_model.empty()) json["tested_model"] = report.tested_model;
   if (!report.directory.empty()) json["directory"] = report.directory;
-  AddOldDrillFields(json);
   return DumpJson(json);
 }
 

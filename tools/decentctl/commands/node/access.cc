@@ -142,7 +142,7 @@ void WarnOfOpenRounds(const AccessRun& run) {
     const absl::StatusOr<OperatorClient> client = OperatorClient::For(node.config.data_directory);
     if (!key || !client.ok()) continue;
     const auto rounds = client->ListOpenRoundsOf(*key);
-    if (!rounds.ok()) continue;  // the node is stopped, or of an earlier release
+    if (!rounds.ok()) continue;  // the node is stopped
     for (const auto& [id, cancellable] : *rounds) {
       const std::string name = id.substr(0, kAccessIdDigits);
       const std::string cancel = Concat("to end it, run: decentctl rounds cancel ", name, " --dir ",
@@ -253,7 +253,7 @@ ExitCode AddAccessKey(const AccessRun& run) {
     const absl::Status required = RequireAccessFile(node.file);
     if (required.ok()) continue;
     context.Warn(Concat("set http.api_keys to ", AccessFileOf(node.config),
-                        ", because releases before 0.6 ignore this file: ", required.message()));
+                        ", so that the node cannot start without this file: ", required.message()));
   }
   ExplainStoredKey(run);
   return ApplyAccessChange(run, "Added");

@@ -21,7 +21,7 @@ absl::StatusOr<KeyFileText> FileWithKey(const HttpOptions& http, const Digest& k
 absl::Status WriteKeyFiles(const std::vector<KeyFileText>& files);
 
 // If the node.yaml at `path` names no keys, sets http.api_keys to access.keys. The node then cannot
-// start without this file. Releases before 0.6 reject its content, and would otherwise ignore it.
+// start without this file.
 absl::Status RequireAccessFile(const std::string& path);
 
 }  // namespace decentd

@@ -50,7 +50,6 @@ ExitCode RunShow(const ConfigArguments& arguments, const Context& context) {
   }
   if (arguments.json) {
     nlohmann::ordered_json json = nlohmann::ordered_json::object();
-    for (const Setting& old : SettingsByOldNames(settings, loaded->config.old)) settings.push_back(old);
     for (const Setting& setting : settings) {
       json[setting.path] = {{"value", setting.value}, {"origin", setting.origin}};
     }

@@ -15,7 +15,6 @@
 #include "tools/decentctl/base/older_node.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/roster/roster_proposals.h"
-#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/brief_causes.h"
 #include "tools/decentctl/view/member_containers.h"
@@ -338,7 +337,6 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
   }
   WarnOfMembers(context, reached, setup, /*brief=*/one_table);
   if (context.screen.terminal) ShowOlderNodes(context, reached, setup);
-  AddOldStatusFields(nodes);
   const std::string folder = FolderOfCouncil(options);
   if (options.json) {
     Json json = {{"nodes", nodes}};
@@ -371,7 +369,6 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
   if (options.json) {
     Json json = {{"node", peers->url}, {"peers", Json::array()}};
     for (const PeerInfo& peer : peers->value) json["peers"].push_back(ToJson(peer));
-    AddOldPeerFields(json["peers"]);
     context.out << DumpJson(json);
     return ExitCode::kOk;
   }

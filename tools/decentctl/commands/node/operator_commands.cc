@@ -22,10 +22,6 @@ struct OperatorArguments : NodeFiles {
 };
 
 std::string LeftOutOfBackup(const Json& manifest) {
-  if (!manifest.is_object()) {  // the running node has a release before 0.8
-    return "Back up the folder of node.yaml separately, with identity.key, identity.binding and "
-           "roster.yaml.earlier.\n";
-  }
   std::string text = "The backup also has the node's files. Keep these separately:\n";
   for (const auto& [list, label] : {std::pair("secret_files", "secret file      "),
                                     std::pair("secret_variables", "secret variable  "),

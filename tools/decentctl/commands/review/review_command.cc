@@ -206,13 +206,6 @@ bool HasPathMark(const CLI::App& command) {
   return std::ranges::count(command.remaining(), "--") > 0;
 }
 
-bool IsOnlyRange(const std::string& word) {
-  std::error_code error;
-  if (std::filesystem::exists(word, error) || word.starts_with(':')) return false;
-  const absl::StatusOr<Git> git = Git::Open("");
-  return word == "-" || (git.ok() && git->Run({"rev-parse", "--end-of-options", word, "--"}).ok());
-}
-
 absl::Status CompleteSelection(const CLI::App& command, Arguments& given) {
   Selection& selection = given.selection;
   // An unset variable of the shell must not choose another change.
@@ -241,11 +234,6 @@ absl::Status CompleteSelection(const CLI::App& command, Arguments& given) {
   const std::vector<bool> chosen = {
       !selection.range.empty(), !selection.base.empty(),         selection.staged,
       selection.uncommitted,    selection.pushed_to.has_value(), !given.files.empty()};
-  // Scripts for release 0.5 can have "--" before the range.
-  if (std::ranges::count(chosen, true) == 0 && selection.paths.size() == 1 &&
-      IsOnlyRange(selection.paths.front())) {
-    selection.range = std::exchange(selection.paths, {}).front();
-  }
   if (std::ranges::count(chosen, true) <= 1) return absl::OkStatus();
   return InvalidArgument(
       "expected at most one of a range, --base, --staged, --uncommitted, --pre-push and --file");

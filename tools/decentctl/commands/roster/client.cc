@@ -12,7 +12,6 @@
 #include "node/config/roster_file.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands.h"
-#include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/base/new_files.h"
 #include "tools/decentctl/base/passphrase.h"
 
@@ -113,7 +112,6 @@ void AddClientCommands(CLI::App& app, Context& context) {
   init->add_option("--api-key-file", arguments->config.api_key_file,
                    "File with the API key for the nodes");
   AddNewPassphraseOptions(init, arguments->passphrase);
-  AddOldClientFlags(init, context, arguments->config.nodes);
   init->footer(
       "Examples:\n"
       "  decentctl client init --node 127.0.0.1:8400 --roster roster.yaml\n"

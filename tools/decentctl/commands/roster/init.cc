@@ -21,7 +21,6 @@
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/commands/up/model_check.h"
 #include "tools/decentctl/commands/up/processes.h"
-#include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/base/new_files.h"
 #include "tools/decentctl/base/passphrase.h"
 
@@ -38,7 +37,7 @@ struct InitArguments {
   std::string directory = ".";
   RosterNode node;
   std::vector<std::string> roles = {"worker", "evaluator"};
-  std::string listen, http_listen, more_settings;
+  std::string listen, http_listen;
   std::string data = "data";
   NewPassphrase passphrase;
   std::optional<std::string> model{};
@@ -309,7 +308,7 @@ ExitCode RunInit(InitArguments& arguments, const Context& context) {
                             .data_directory = arguments.data};
   if (status.ok()) {
     status = files.Made(kConfigName,
-                        CreateFile(config_path, arguments.more_settings + RenderNodeConfig(values) +
+                        CreateFile(config_path, RenderNodeConfig(values) +
                                                     RenderSpending(arguments.spending) +
                                                     up::ModelsSection(member)));
   }
@@ -412,7 +411,6 @@ void AddInit(CLI::App& app, Context& context) {
       "--http-listen", arguments->http_listen,
       "Listen address of the HTTP API (default: 127.0.0.1 and 8400, or the port of --address + 1000)");
   AddNewPassphraseOptions(init, arguments->passphrase);
-  AddOldInitFlags(init, context, arguments->http_listen, arguments->more_settings);
   SetExamples(init, {"decentctl init --name alice --model ollama/MODEL",
                      "decentctl init --name hub --witness --address hub.example.org:7400",
                      "decentctl init --dir judge --name judge --address 10.0.0.5:7400 "

@@ -64,7 +64,7 @@ std::string DescribeKnownChecks(const RoundReport& report, const OnlineSetup& se
           Trim(Utf8Prefix(AskedMessages(query).back().content, known_checks::kSearchedBytes)))};
   const auto found = AskOneOf<FoundRounds>(
       setup, [&](const CouncilClient& node) { return node.FindRounds(filter); });
-  if (!found.ok()) return "";  // an older node, or a key that may not list rounds
+  if (!found.ok()) return "";  // the key may not list rounds
   std::string text;
   for (const RoundSummary& round : found->value.rounds) {
     if (round.ending != "check") continue;

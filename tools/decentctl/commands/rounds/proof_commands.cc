@@ -17,7 +17,6 @@
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/commands/rounds/no_proof.h"
 #include "tools/decentctl/commands/rounds/proved_round.h"
-#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
@@ -254,7 +253,6 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
            {"replayed_rank", after[position].rank},
            {"replayed_score", *after[position].points()}});
     }
-    AddOldReplayFields(json, bundle, *rule, other);
     context.out << DumpJson(json);
     return code;
   }

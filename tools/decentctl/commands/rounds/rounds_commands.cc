@@ -20,7 +20,6 @@
 #include "tools/decentctl/commands/rounds/known_checks.h"
 #include "tools/decentctl/commands/rounds/recover_command.h"
 #include "tools/decentctl/commands/rounds/since_option.h"
-#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/hook/call_report.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/answer_text.h"
@@ -67,10 +66,8 @@ std::string ListedResultOf(const RoundSummary& round, const Roster* roster, cons
 // The API's object with the winner's name from the trusted roster.
 Json ToJson(const RoundSummary& round, const Roster* roster) {
   Json json = ToJson(round);
-  // As in release 0.1, the first answer of a judgement is "node 128".
   const bool has_winner = round.winner && round.ending != "check";
   json["winner"] = has_winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
-  AddOldSummaryFields(json);
   return json;
 }
 
@@ -149,9 +146,6 @@ absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const Rounds
     filter.run = line->runs.begin()->second.id;
   }
   filter.fold = for_people && options.unfold.empty();
-  auto found = node.FindRounds(filter);
-  if (!filter.fold || !absl::IsInvalidArgument(found.status())) return found;
-  filter.fold = false;  // a node before 0.5
   return node.FindRounds(filter);
 }
 
@@ -247,7 +241,7 @@ absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
         const auto last = client.FindRounds({.limit = 1, .id_prefix = "last"});
         if (IsUnreachable(last.status())) return last.status();
         if (last.ok() && !last->rounds.empty()) return last->rounds;
-        return client.ListRounds(100);  // the node is older than 0.6, or the round is another key's
+        return client.ListRounds(100);  // the last round can be another key's
       });
   if (!rounds.ok()) return rounds.status();
   // The list begins with the open rounds, however old they are.
