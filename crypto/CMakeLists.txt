@@ -3,3 +3,4 @@ decentd_library(crypto
           keyfile.cc keyfile_format.cc tls_identity.cc
   DEPS absl::status absl::statusor absl::strings absl::str_format absl::cleanup
        PkgConfig::sodium OpenSSL::Crypto)
+target_link_libraries(crypto PRIVATE process)

@@ -1,14 +1,11 @@
 #include "crypto/keyfile.h"
 
 #include <fcntl.h>
-#include <sodium.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <filesystem>
 #include <utility>
@@ -16,8 +13,8 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "crypto/hex.h"
 #include "crypto/keyfile_format.h"
+#include "node/process/write_file.h"
 
 namespace decentd {
 namespace {
@@ -31,48 +28,6 @@ absl::Status DiskError(absl::string_view what, const std::string& path) {
 // Adds the file's name to the message and keeps the code.
 absl::Status About(const std::string& path, const absl::Status& status) {
   return absl::Status(status.code(), absl::StrCat("the key file ", path, " ", status.message()));
-}
-
-// A new or renamed file survives a crash only after its directory was synced.
-absl::Status SyncDirectoryOf(const std::string& path) {
-  const fs::path parent = fs::path(path).parent_path();
-  const std::string directory = parent.empty() ? "." : parent.string();
-  const int fd = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return DiskError("open the directory", directory);
-  const int result = fsync(fd);
-  const absl::Status status =
-      result == 0 ? absl::OkStatus() : DiskError("sync the directory", directory);
-  close(fd);
-  return status;
-}
-
-// Creates the file with mode 0600, whatever the umask is, and syncs it. Removes the file on
-// failure.
-absl::Status WriteNew(const std::string& path, absl::string_view text) {
-  const int fd = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (fd < 0) {
-    if (errno == EEXIST) {
-      return absl::AlreadyExistsError(absl::StrCat(
-          path,
-          " already exists, and keys are never overwritten: choose another name, or move the old "
-          "file if its identity is no longer needed"));
-    }
-    return DiskError("create the key file", path);
-  }
-  absl::Status status;
-  while (status.ok() && !text.empty()) {
-    const ssize_t written = write(fd, text.data(), text.size());
-    if (written > 0) {
-      text.remove_prefix(static_cast<size_t>(written));
-    } else if (written < 0 && errno != EINTR) {
-      status = DiskError("write the key file", path);
-    }
-  }
-  if (status.ok() && fchmod(fd, 0600) != 0) status = DiskError("set the mode of", path);
-  if (status.ok() && fsync(fd) != 0) status = DiskError("sync the key file", path);
-  if (close(fd) != 0 && status.ok()) status = DiskError("close the key file", path);
-  if (!status.ok()) unlink(path.c_str());
-  return status;
 }
 
 absl::StatusOr<keyfile::Parsed> ReadParsed(const std::string& path) {
@@ -119,28 +74,23 @@ absl::Status CreateKeyFile(const std::string& path, const Ed25519Identity& ident
   auto text = keyfile::Format(identity, passphrase);
   WipeString(passphrase);
   if (!text.ok()) return About(path, text.status());
-  absl::Status status = WriteNew(path, *text);
+  absl::Status status = CreateFile(path, *text, 0600);
   WipeString(*text);
-  if (!status.ok()) return status;
-  status = SyncDirectoryOf(path);
-  if (!status.ok()) unlink(path.c_str());
-  return status;
+  if (!absl::IsAlreadyExists(status)) return status;
+  return absl::AlreadyExistsError(
+      absl::StrCat(path,
+                   " already exists, and keys are never overwritten: choose another name, or move "
+                   "the old file if its identity is no longer needed"));
 }
 
 absl::Status ReplaceKeyFile(const std::string& path, const Ed25519Identity& identity,
                             std::string&& passphrase) {
-  EnsureSodium();
-  std::array<uint8_t, 8> random{};
-  randombytes_buf(random.data(), random.size());
-  const std::string fresh = absl::StrCat(path, ".new-", HexOf(random));
-  absl::Status status = CreateKeyFile(fresh, identity, std::move(passphrase));
-  if (!status.ok()) return status;
-  if (rename(fresh.c_str(), path.c_str()) != 0) {
-    status = DiskError("replace the key file", path);
-    unlink(fresh.c_str());
-    return status;
-  }
-  return SyncDirectoryOf(path);
+  auto text = keyfile::Format(identity, passphrase);
+  WipeString(passphrase);
+  if (!text.ok()) return About(path, text.status());
+  absl::Status status = ReplaceFile(path, *text, 0600);
+  WipeString(*text);
+  return status;
 }
 
 absl::StatusOr<KeyFileInfo> ReadKeyFileInfo(const std::string& path) {

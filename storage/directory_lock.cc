@@ -1,7 +1,6 @@
 #include "storage/directory_lock.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <array>
@@ -11,6 +10,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "node/process/file_lock.h"
 
 namespace decentd {
 namespace {
@@ -40,7 +40,7 @@ absl::StatusOr<DirectoryLock> DirectoryLock::Acquire(const std::string& director
   const int fd = open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (fd < 0) return absl::ErrnoToStatus(errno, absl::StrCat("cannot open ", path));
   DirectoryLock lock(fd);
-  if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
+  if (!LockFile(fd, kNoLockWait)) {
     if (errno != EWOULDBLOCK) return absl::ErrnoToStatus(errno, absl::StrCat("cannot lock ", path));
     return absl::FailedPreconditionError(
         absl::StrCat("the database ", directory, " is in use by ", HolderOf(fd),

@@ -10,6 +10,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
+#include "node/process/write_file.h"
 #include "rocksdb/env.h"
 #include "rocksdb/utilities/checkpoint.h"
 #include "rocksdb/write_batch.h"
@@ -69,16 +70,6 @@ uint64_t BytesIn(const std::string& directory) {
 
 }  // namespace
 
-absl::Status SyncDirectory(const std::string& path) {
-  const int fd = open(path.empty() ? "." : path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool synced = fd >= 0 && fsync(fd) == 0;
-  const absl::Status status =
-      synced ? absl::OkStatus()
-             : absl::ErrnoToStatus(errno, absl::StrCat("cannot sync the directory ", path));
-  if (fd >= 0) close(fd);
-  return status;
-}
-
 absl::Status RepairRocksDb(const RocksDbOptions& options, const WriteBatch& mark) {
   std::error_code error;
   // The version entry of a damaged database may be lost, so the lock file identifies the database.
@@ -99,7 +90,7 @@ absl::Status Salvage(const RocksDbOptions& options, const WriteBatch& mark, Tabl
   const int fd = open(under_way.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600);
   if (fd < 0) return absl::ErrnoToStatus(errno, absl::StrCat("cannot create ", under_way));
   close(fd);
-  if (absl::Status synced = SyncDirectory(options.path); !synced.ok()) return synced;
+  if (absl::Status synced = SyncFolder(options.path); !synced.ok()) return synced;
   const std::string record = options.path + "/" + kSyncRecordName;
   if (unlink(record.c_str()) != 0 && errno != ENOENT) {
     return absl::ErrnoToStatus(errno, absl::StrCat("cannot remove ", record));
@@ -113,7 +104,7 @@ absl::Status Salvage(const RocksDbOptions& options, const WriteBatch& mark, Tabl
   if (unlink(under_way.c_str()) != 0) {
     return absl::ErrnoToStatus(errno, absl::StrCat("cannot remove ", under_way));
   }
-  return SyncDirectory(options.path);
+  return SyncFolder(options.path);
 }
 
 absl::StatusOr<uint64_t> CopyDatabase(rocksdb::DB& database, const std::string& directory,
@@ -153,10 +144,7 @@ absl::StatusOr<uint64_t> CopyDatabase(rocksdb::DB& database, const std::string& 
     return absl::InternalError(
         absl::StrCat("cannot rename ", partial, " to ", directory, ": ", error.message()));
   }
-  if (absl::Status synced = SyncDirectory(fs::path(directory).parent_path().string());
-      !synced.ok()) {
-    return synced;
-  }
+  if (absl::Status synced = SyncFolderOf(directory); !synced.ok()) return synced;
   return bytes;
 }
 

@@ -26,7 +26,4 @@ enum class Tables { kOfManifest, kAllReadable };
 // `mark`. REQUIRES: the directory is locked.
 absl::Status Salvage(const RocksDbOptions& options, const WriteBatch& mark, Tables tables);
 
-// Makes new, renamed and removed file names in the directory durable.
-absl::Status SyncDirectory(const std::string& path);
-
 }  // namespace decentd

@@ -12,6 +12,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "node/process/write_file.h"
 #include "rocksdb/db.h"
 #include "rocksdb/env.h"
 #include "rocksdb/listener.h"
@@ -331,7 +332,7 @@ absl::Status MakeDirectory(const std::string& path) {
     return absl::InternalError(
         absl::StrCat("cannot create the directory ", path, ": ", error.message()));
   }
-  return SyncDirectory(absolute.parent_path().string());
+  return SyncFolder(absolute.parent_path().string());
 }
 
 }  // namespace

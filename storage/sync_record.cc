@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/process/write_file.h"
 #include "storage/rocksdb_copy.h"
 #include "storage/rocksdb_format.h"
 #include "storage/torn_write.h"
@@ -162,7 +163,7 @@ rocksdb::IOStatus SyncRecord::Synced(const std::string& name, const FilePrefix& 
   const bool first = !prefixes_.contains(name);
   if (first) {
     // A power loss must not remove a file that the record lists.
-    const absl::Status named = SyncDirectory(directory_);
+    const absl::Status named = SyncFolder(directory_);
     if (!named.ok()) return rocksdb::IOStatus::IOError(std::string(named.message()));
   }
   const FilePrefix earlier = std::exchange(prefixes_[name], prefix);

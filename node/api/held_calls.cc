@@ -19,6 +19,7 @@
 #include "node/proof/objections.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd {
 namespace {
@@ -40,31 +41,18 @@ constexpr std::string_view kNoteEnd = "[Any reply other than its approval code d
 // Arguments in which agents explain a call to the user. Models word them anew each time.
 constexpr const char* kExplainingArguments[] = {"description", "explanation", "justification"};
 
-// Characters that end a line, or hide or reorder text.
-bool IsInvisible(uint32_t code) {
-  constexpr std::pair<uint32_t, uint32_t> kRanges[] = {
-      {0, 0x1F},        {0x7F, 0x9F},     {0xAD, 0xAD},      {0x61C, 0x61C},
-      {0x180E, 0x180E}, {0x200B, 0x200F}, {0x2028, 0x202E},  {0x2060, 0x206F},
-      {0xFEFF, 0xFEFF}, {0xFFF9, 0xFFFB}, {0xE0000, 0xE0FFF}};
-  return std::ranges::any_of(
-      kRanges, [&](const auto& range) { return range.first <= code && code <= range.second; });
-}
-
 // All of the text, on one line.
 std::string VisibleLine(std::string_view text) {
   std::string line;
   while (!text.empty()) {
-    const size_t length = std::max<size_t>(Utf8CharacterLength(text), 1);
-    uint32_t code = static_cast<uint8_t>(text[0]) & (length == 1 ? 0xFF : 0x7F >> length);
-    for (const char next : text.substr(1, length - 1)) code = code << 6 | (next & 0x3F);
+    const uint32_t code = TakeCharacter(text);
     if (code == '\n' || code == '\r' || code == '\t') {
       line += ' ';  // white space of JSON
     } else if (IsInvisible(code)) {
       absl::StrAppendFormat(&line, "<U+%04X>", code);
     } else {
-      line += text.substr(0, length);
+      line += Utf8Of(code);
     }
-    text.remove_prefix(length);
   }
   return line;
 }
@@ -291,8 +279,9 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t 
 
 bool HasShown(const Approval& approval, std::span<const ToolCall> calls) {
   return std::ranges::equal(approval.shown, calls, [](const ToolCall& shown, const ToolCall& call) {
-    return shown.name == VisibleLine(call.name) &&
-           shown.arguments == Trim(VisibleLine(call.arguments));
+    // A stored question can have characters that its node did not know as invisible.
+    return VisibleLine(shown.name) == VisibleLine(call.name) &&
+           VisibleLine(shown.arguments) == Trim(VisibleLine(call.arguments));
   });
 }
 

@@ -16,6 +16,7 @@
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
 namespace {
@@ -62,8 +63,7 @@ std::string ParametersOf(const RoundFilter& filter) {
   if (filter.since_unix_ms != 0) Append(query, "&since_unix_ms=", filter.since_unix_ms);
   for (const auto& [name, text] : {std::pair{"&search=", filter.search}, {"&run=", filter.run},
                                    {"&id_prefix=", filter.id_prefix}}) {
-    if (!text.empty()) query += name;
-    for (const char byte : text) Append(query, "%", absl::BytesToHexString({&byte, 1}));
+    if (!text.empty()) Append(query, name, PercentEncoded(text, IsPlainInUrl));
   }
   return query;
 }

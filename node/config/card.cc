@@ -11,6 +11,7 @@
 #include "node/config/units.h"
 #include "node/text/host_port.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
 namespace {
@@ -26,37 +27,9 @@ constexpr size_t kMaxAddresses = 8;
 
 absl::Status InvalidCard(std::string_view message) { return InvalidArgument("card: ", message); }
 
-bool IsBare(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-         c == '_' || c == '-';
-}
-
-// Percent-encodes all characters that can be separators.
+// The signature covers these bytes.
 std::string Escape(std::string_view label) {
-  std::string text;
-  for (char c : label) {
-    if (IsBare(c)) {
-      text += c;
-    } else {
-      const uint8_t byte = static_cast<uint8_t>(c);
-      Append(text, "%", HexOf(std::span(&byte, 1)));
-    }
-  }
-  return text;
-}
-
-std::string Unescape(std::string_view text) {
-  std::string label;
-  for (size_t i = 0; i < text.size(); ++i) {
-    uint8_t byte = 0;
-    if (text[i] == '%' && DecodeHex(text.substr(i + 1, 2), std::span(&byte, 1))) {
-      label += static_cast<char>(byte);
-      i += 2;
-    } else {
-      label += text[i];
-    }
-  }
-  return label;
+  return PercentEncoded(label, IsPlainInUrl, HexCase::kLower);
 }
 
 std::string_view RolesText(const RosterNode& node) {
@@ -93,8 +66,8 @@ absl::StatusOr<RosterNode> ParseFields(const std::vector<std::string_view>& part
   if (!owner.starts_with("owner=") || !family.starts_with("family=")) {
     return InvalidCard("invalid owner or model family; expected /owner=.../family=.../");
   }
-  node.owner = Unescape(owner.substr(6));
-  node.model_family = Unescape(family.substr(7));
+  node.owner = PercentDecoded(owner.substr(6));
+  node.model_family = PercentDecoded(family.substr(7));
   const absl::Status fields = CheckNodeFields(node);
   if (!fields.ok()) return InvalidCard(MessageOf(fields));
   return node;

@@ -4,10 +4,10 @@
 #include <filesystem>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/time/time.h"
 #include "node/config/files.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
 namespace {
@@ -55,26 +55,18 @@ void SetKeySetting(std::string& text, const Digest& key, const std::string& name
 }
 
 std::string EscapedModel(std::string_view model) {
-  std::string escaped;
-  for (const char c : model) {
-    if (absl::ascii_isgraph(c) && std::string_view("%#,;=").find(c) == std::string_view::npos) {
-      escaped += c;
-    } else {
-      Append(escaped, "%", absl::BytesToHexString({&c, 1}));
-    }
-  }
-  return escaped;
+  const auto is_plain = [](char c) {
+    return absl::ascii_isgraph(c) && std::string_view("%#,;=").find(c) == std::string_view::npos;
+  };
+  return PercentEncoded(model, is_plain, HexCase::kLower);
 }
 
 std::optional<std::string> UnescapedModel(std::string_view text) {
-  const std::vector<std::string_view> pieces = Split(text, '%');
-  std::string model(pieces.front());
-  for (size_t i = 1; i < pieces.size(); ++i) {
-    const std::string digits(pieces[i].substr(0, 2));
-    if (std::ranges::count_if(digits, absl::ascii_isxdigit) != 2) return std::nullopt;
-    Append(model, absl::HexStringToBytes(digits), pieces[i].substr(2));
-  }
-  return model;
+  std::string model = PercentDecoded(text);
+  // Each complete escape is two bytes longer than its result.
+  const bool is_complete =
+      std::ssize(text) - std::ssize(model) == 2 * std::ranges::count(text, '%');
+  return is_complete ? std::optional(std::move(model)) : std::nullopt;
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "node/config/providers.h"
 #include "node/text/host_port.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
 namespace {
@@ -66,9 +67,7 @@ std::vector<Prices> OpenRouterPrices(std::string model) {
 }
 
 HostPort AddressOfServer(const std::string& url) {
-  const size_t start = std::min(url.find("//"), url.size());
-  const std::string rest = LowerCase(url.substr(std::min(start + 2, url.size())));
-  const std::string authority = rest.substr(0, rest.find_first_of("/?#"));
+  const std::string authority = LowerCase(AuthorityOf(url));
   return ParseHostPort(authority).value_or(HostPort{authority});
 }
 

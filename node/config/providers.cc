@@ -6,16 +6,9 @@
 
 #include "absl/strings/ascii.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
-namespace {
-
-// "https://host:1/v1" -> "https://host:1"
-std::string_view OriginOfUrl(std::string_view url) {
-  return url.substr(0, url.find_first_of("/?", url.find("://") + 3));
-}
-
-}  // namespace
 
 const Provider* ProviderNamed(std::string_view name) {
   const auto found = std::ranges::find(Providers(), LowerCase(name), &Provider::name);
@@ -29,10 +22,13 @@ const Provider* ProviderOfModel(std::string_view model) {
 }
 
 const Provider* ProviderAt(std::string_view url) {
+  const std::optional<Url> given = ParseUrl(std::string(url));
+  if (!given || given->has_credentials) return nullptr;
   for (const Provider& provider : Providers()) {
-    if (!provider.key_env.empty() && OriginOfUrl(provider.url) == LowerCase(OriginOfUrl(url))) {
-      return &provider;
-    }
+    const Url own = ParseUrl(provider.url).value_or(Url());
+    const bool is_same =
+        own.scheme == given->scheme && own.host == given->host && own.port == given->port;
+    if (is_same && !provider.key_env.empty()) return &provider;
   }
   return nullptr;
 }
@@ -42,12 +38,12 @@ std::string ProviderUrl(const Provider& provider, const Environment& environment
   if (value.empty()) return provider.url;
   // A key must not travel without TLS unless the operator writes http://.
   if (value.find("://") != value.npos || !provider.key_env.empty()) return value;
-  const std::string_view usual = OriginOfUrl(provider.url);
+  const Url usual = ParseUrl(provider.url).value_or(Url());
   std::string host = value.substr(0, value.find('/'));
-  const std::string path =
-      host == value ? provider.url.substr(usual.size()) : value.substr(host.size());
+  std::string path = value.substr(host.size());
+  if (path.empty() && usual.path != "/") path = usual.path;
   if (std::ranges::count(host, ':') > 1 && !host.starts_with('[')) host = Concat("[", host, "]");
-  if (host.ends_with(']') || host.find(':') == host.npos) host += usual.substr(usual.rfind(':'));
+  if (host.ends_with(']') || host.find(':') == host.npos) Append(host, ":", usual.port);
   // Ollama's server reads the same variable as the address to listen on.
   const std::string name = host.substr(0, host.rfind(':'));
   if (name.empty() || name == "0.0.0.0" || name == "[::]") {

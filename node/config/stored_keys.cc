@@ -8,6 +8,7 @@
 #include "node/config/files.h"
 #include "node/config/providers.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
 namespace {
@@ -22,15 +23,14 @@ std::filesystem::path StoredKeysFolder(const Environment& environment) {
 std::string KeyOwnerOfUrl(std::string_view url) {
   const std::string lower = LowerCase(url);
   if (!lower.starts_with("http://") && !lower.starts_with("https://")) return "";
-  const size_t start = lower.find("//") + 2;
-  std::string address = lower.substr(start, lower.find_first_of("/?#", start) - start);
-  if (address.ends_with(lower.starts_with("https") ? ":443" : ":80")) {
-    address.resize(address.rfind(':'));
-  }
+  const bool has_tls = lower.starts_with("https");
+  std::string address = AuthorityOf(lower);
+  if (address.ends_with(has_tls ? ":443" : ":80")) address.resize(address.rfind(':'));
   const bool valid = !address.empty() && std::ranges::all_of(address, [](char c) {
     return absl::ascii_isalnum(c) || std::string_view(".-_:[]").find(c) != std::string_view::npos;
   });
-  return valid ? lower.substr(0, start) + address : "";
+  if (!valid) return "";
+  return (has_tls ? "https://" : "http://") + address;
 }
 
 std::filesystem::path StoredKeyFile(const std::string& owner, const Environment& environment) {

@@ -14,7 +14,7 @@ namespace {
 
 struct Unit {
   std::string_view name;
-  uint64_t size;
+  double size;
 };
 
 constexpr std::array<Unit, 5> kDurations{
@@ -26,7 +26,7 @@ constexpr std::array<Unit, 4> kSizes{
 constexpr auto kDurationWords = std::to_array<Unit>(
     {{"day", 86'400'000}, {"days", 86'400'000}, {"hr", 3'600'000}, {"hour", 3'600'000},
      {"hours", 3'600'000}, {"min", 60'000}, {"minute", 60'000}, {"minutes", 60'000},
-     {"sec", 1'000}, {"second", 1'000}, {"seconds", 1'000}});
+     {"sec", 1'000}, {"second", 1'000}, {"seconds", 1'000}, {"us", 1e-3}, {"ns", 1e-6}});
 constexpr auto kSizeWords = std::to_array<Unit>(
     {{"gi", 1ull << 30}, {"mi", 1ull << 20}, {"ki", 1ull << 10}, {"gb", 1'000'000'000},
      {"mb", 1'000'000}, {"kb", 1'000}, {"tb", 1'000'000'000'000}, {"ti", 1ull << 40},
@@ -54,40 +54,53 @@ std::string_view TakeUntil(std::string_view& rest, size_t end) {
 }
 
 // 0 if the unit is unknown. "M" can mean months.
-uint64_t SizeOfUnit(std::string_view name, std::span<const Unit> units) {
+double SizeOfUnit(std::string_view name, std::span<const Unit> units) {
   for (const Unit& unit : units) {
     if (name != "M" && LowerCase(unit.name) == LowerCase(name)) return unit.size;
   }
   return 0;
 }
 
-absl::StatusOr<uint64_t> ParseUnits(std::string_view text, std::span<const Unit> units,
-                                    std::span<const Unit> words, std::string_view expected) {
+// The meaning of a point before three digits, as in "1.500".
+enum class DecimalPoint { kDecimal, kAmbiguous };
+
+absl::StatusOr<double> SumOfUnits(std::string_view text, std::span<const Unit> units,
+                                  std::span<const Unit> words, DecimalPoint point,
+                                  std::string_view expected) {
   constexpr std::string_view kDigits = "0123456789.";
   std::string_view rest = Trim(text);
+  if (rest.starts_with('+')) rest.remove_prefix(1);
   if (rest == "0") return 0;
   double sum = 0;
   do {
     const std::string_view number = TakeUntil(rest, rest.find_first_not_of(kDigits));
     const std::string_view name = TakeUntil(rest, rest.find_first_of(kDigits));
     const std::optional<double> count = ParseDecimal(number);
-    if (!count || MayHaveThousands(number)) return InvalidArgument("expected ", expected);
+    if (!count || (point == DecimalPoint::kAmbiguous && MayHaveThousands(number))) {
+      return InvalidArgument("expected ", expected);
+    }
     if (name.empty()) return InvalidArgument(number, " has no unit; expected ", expected);
-    const uint64_t size = std::max(SizeOfUnit(name, units), SizeOfUnit(name, words));
+    const double size = std::max(SizeOfUnit(name, units), SizeOfUnit(name, words));
     if (size == 0) return InvalidArgument("unknown unit '", name, "'; expected ", expected);
-    sum += *count * static_cast<double>(size);
+    sum += *count * size;
   } while (!rest.empty());
   if (sum >= kMaxExactNumber) return InvalidArgument(text, " is too large; expected ", expected);
-  if (sum > 0 && sum < 1) return InvalidArgument(text, " is too small; expected ", expected);
-  return static_cast<uint64_t>(std::llround(sum));
+  return sum;
+}
+
+absl::StatusOr<uint64_t> ParseUnits(std::string_view text, std::span<const Unit> units,
+                                    std::span<const Unit> words, std::string_view expected) {
+  const auto sum = SumOfUnits(text, units, words, DecimalPoint::kAmbiguous, expected);
+  if (!sum.ok()) return sum.status();
+  if (*sum > 0 && *sum < 1) return InvalidArgument(text, " is too small; expected ", expected);
+  return static_cast<uint64_t>(std::llround(*sum));
 }
 
 template <size_t kCount>
 std::string FormatUnits(uint64_t value, const std::array<Unit, kCount>& units) {
   for (const Unit& unit : units) {
-    if (value >= unit.size && value % unit.size == 0) {
-      return Concat(value / unit.size, unit.name);
-    }
+    const auto size = static_cast<uint64_t>(unit.size);
+    if (value >= size && value % size == 0) return Concat(value / size, unit.name);
   }
   return Concat(value, units.back().name);
 }
@@ -113,6 +126,11 @@ std::optional<int64_t> ParseWholeNumber(std::string_view text) {
 absl::StatusOr<uint64_t> ParseDuration(std::string_view text) {
   return ParseUnits(text, kDurations, kDurationWords,
                     "a duration with its unit, such as 500ms, 30s, 2m, 1h or 7d");
+}
+
+std::optional<double> ParseMilliseconds(std::string_view text) {
+  const auto sum = SumOfUnits(text, kDurations, kDurationWords, DecimalPoint::kDecimal, "");
+  return sum.ok() ? std::optional(*sum) : std::nullopt;
 }
 
 std::string FormatDuration(uint64_t milliseconds) {

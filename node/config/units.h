@@ -19,9 +19,11 @@ std::optional<double> ParseDecimal(std::string_view text);
 // The same without a fraction. Rejects "1.000", which can mean a thousand.
 std::optional<int64_t> ParseWholeNumber(std::string_view text);
 
-// Reads "500ms", "1.5 s", "2min", "1h30m" or "7d" as milliseconds. Unlike absl::ParseDuration, it knows
-// days and rejects negative and infinite durations.
+// Reads "500ms", "1.5 s", "2min", "1h30m" or "7d" as milliseconds. Rejects "1.500d", because a
+// misread setting can delete data.
 absl::StatusOr<uint64_t> ParseDuration(std::string_view text);
+// The same for an option, whose value a script can print as "1.500s" or "0.1ms".
+std::optional<double> ParseMilliseconds(std::string_view text);
 // The shortest text that ParseDuration reads as the same value, such as "2m" or "1500ms".
 std::string FormatDuration(uint64_t milliseconds);
 

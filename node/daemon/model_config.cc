@@ -4,6 +4,7 @@
 
 #include "node/config/providers.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd {
 namespace {
@@ -26,9 +27,7 @@ std::string ProviderOfBackend(const ModelBackend& backend) {
   const auto* server = std::get_if<OpenAiBackend>(&backend);
   if (server == nullptr) return std::holds_alternative<ExecBackend>(backend) ? "exec" : "scripted";
   if (const Provider* hosted = ProviderAt(server->url)) return hosted->name;
-  std::string_view authority = server->url;
-  authority.remove_prefix(authority.find("://") + 3);
-  authority = authority.substr(0, authority.find_first_of("/?#"));
+  const std::string authority = AuthorityOf(server->url);
   return OneLine(authority.substr(authority.rfind('@') + 1), 128);  // without a user and password
 }
 

@@ -6,7 +6,7 @@ decentd_library(http
     http_server.cc
     server_tls.cc
   DEPS
-    text Boost::headers OpenSSL::SSL OpenSSL::Crypto absl::status absl::statusor absl::strings
+    text url Boost::headers OpenSSL::SSL OpenSSL::Crypto absl::status absl::statusor absl::strings
     absl::time)
 # gcc's thread sanitizer does not support Asio's fences and would warn about each.
 target_compile_options(http PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)

@@ -10,6 +10,7 @@
 
 #include "node/json/schema_bounds.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd::llm {
 namespace {
@@ -39,19 +40,6 @@ ptrdiff_t WeightOf(const Json& value) {
     weight += WeightOf(*member) + (value.is_object() ? std::ssize(member.key()) / 64 : 0);
   }
   return weight;
-}
-
-std::string WithoutPercents(std::string_view text) {
-  std::string plain;
-  for (size_t i = 0; i < text.size(); ++i) {
-    unsigned char byte = text[i];
-    if (byte == '%' && i + 2 < text.size()) {
-      std::from_chars(&text[i + 1], &text[i + 1] + 2, byte, 16);
-      i += 2;
-    }
-    plain += static_cast<char>(byte);
-  }
-  return plain;
 }
 
 // The keyword's value, or null. As a schema, null allows everything.
@@ -158,7 +146,7 @@ class Validator {
     steps_ -= std::ssize(reference);
     if (reference != "#" && !reference.starts_with("#/")) return {.uncertain = true};
     const Json *target = resource_, *resource = resource_;
-    const std::string pointer = WithoutPercents(reference);
+    const std::string pointer = PercentDecoded(reference);
     const std::vector<std::string_view> names = Split(pointer, '/');
     try {
       for (size_t i = 1; i < names.size(); ++i) {

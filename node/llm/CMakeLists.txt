@@ -17,7 +17,7 @@ file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/node/llm/built_in_prompts.
 
 decentd_library(llm
   DEPS
-    core crypto json process spending text absl::status absl::statusor absl::strings absl::time absl::algorithm_container
+    core crypto json process spending text url absl::status absl::statusor absl::strings absl::time absl::algorithm_container
     absl::synchronization nlohmann_json::nlohmann_json ${DECENTD_YAML}
     CURL::libcurl OpenSSL::SSL PkgConfig::regex Threads::Threads)
 target_include_directories(llm PRIVATE ${PROJECT_BINARY_DIR}/generated)

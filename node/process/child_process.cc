@@ -13,6 +13,7 @@
 #include <cstring>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_replace.h"
 #include "node/text/text.h"
 
 extern char** environ;
@@ -50,13 +51,6 @@ struct SpawnPlan {
   posix_spawnattr_t attributes;
 };
 
-// posix_spawn does not write to the words.
-std::vector<char*> PointersTo(const std::vector<std::string>& words) {
-  std::vector<char*> pointers(words.size() + 1);
-  for (size_t i = 0; i < words.size(); ++i) pointers[i] = const_cast<char*>(words[i].c_str());
-  return pointers;
-}
-
 // Reads the available data. Closes the descriptor at the end of the stream.
 template <class Take>
 void ReadAvailable(Descriptor& from, Take take) {
@@ -85,6 +79,19 @@ absl::StatusOr<std::pair<Descriptor, Descriptor>> MakePipe() {
   std::pair<Descriptor, Descriptor> pipe{AboveStandard(ends[0]), AboveStandard(ends[1])};
   if (!pipe.first.open() || !pipe.second.open()) return SystemError("cannot make a pipe", errno);
   return pipe;
+}
+
+std::vector<char*> PointersTo(const std::vector<std::string>& words) {
+  std::vector<char*> pointers(words.size() + 1);
+  // exec and posix_spawn do not write to the words.
+  for (size_t i = 0; i < words.size(); ++i) pointers[i] = const_cast<char*>(words[i].c_str());
+  return pointers;
+}
+
+std::string QuotedForShell(const std::string& word) {
+  constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:";
+  if (!word.empty() && word.find_first_not_of(kPlain) == word.npos) return word;
+  return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
 }
 
 void SetNonBlocking(const Descriptor& descriptor) {

@@ -40,6 +40,12 @@ absl::StatusOr<std::pair<Descriptor, Descriptor>> MakePipe();
 
 void SetNonBlocking(const Descriptor& descriptor);
 
+// The words as the `argv` or `envp` of exec, with a null pointer at the end.
+std::vector<char*> PointersTo(const std::vector<std::string>& words);
+
+// The text that a POSIX shell reads as exactly this word.
+std::string QuotedForShell(const std::string& word);
+
 // Replaces the working directory and the environment that a child would inherit.
 struct Surroundings {
   std::string folder;

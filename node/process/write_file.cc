@@ -1,7 +1,6 @@
 #include "node/process/write_file.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,6 +11,7 @@
 
 #include "node/process/child_process.h"
 #include "node/process/file_error.h"
+#include "node/process/file_lock.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -44,11 +44,6 @@ class DescriptorBuffer : public std::streambuf {
   const Descriptor& file_;
 };
 
-std::string FolderOf(const std::string& path) {
-  const std::filesystem::path parent = std::filesystem::path(path).parent_path();
-  return parent.empty() ? "." : parent.string();
-}
-
 // A rename would fail on a directory, and would delete a device such as /dev/null.
 absl::Status ExpectFileOrNothing(const std::string& path) {
   struct stat status {};
@@ -61,12 +56,6 @@ absl::Status ExpectFileOrNothing(const std::string& path) {
     if (fstat(stream, &own) == 0 && own.st_dev == status.st_dev && own.st_ino == status.st_ino)
       return InvalidArgument(path, " receives this program's output; name another file");
   }
-  return absl::OkStatus();
-}
-
-absl::Status SyncFolder(const std::string& folder) {
-  Descriptor handle(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!handle.open() || fsync(handle.get()) != 0) return FileError(errno, "write", folder);
   return absl::OkStatus();
 }
 
@@ -85,8 +74,7 @@ Descriptor CreateDraft(const std::string& name, mode_t mode) {
       file = Descriptor(open(name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
     if (!file.open() && errno == ENOENT) continue;
     if (struct stat locked{}, named{}; file.open()) {
-      // Other errors do not count, because some file systems have no locks.
-      while (flock(file.get(), LOCK_EX) != 0 && errno == EINTR) continue;
+      LockFile(file.get());  // some file systems have no locks
       if (fstat(file.get(), &locked) != 0) return Descriptor();
       if (lstat(name.c_str(), &named) != 0 || named.st_ino != locked.st_ino) continue;
     }
@@ -105,7 +93,8 @@ absl::Status CreateFile(const std::string& path, std::string_view content, int m
         Concat(path, " already exists; choose another path or remove the file"));
   }
   if (!file.open()) return FileError(errno, "create", path);
-  const bool written = WriteAll(file, content) && fsync(file.get()) == 0;
+  const bool has_mode = (mode & 077) != 0 || fchmod(file.get(), static_cast<mode_t>(mode)) == 0;
+  const bool written = has_mode && WriteAll(file, content) && fsync(file.get()) == 0;
   absl::Status status = written ? SyncFolderOf(path) : FileError(errno, "write", path);
   if (!status.ok()) unlink(path.c_str());
   return status;
@@ -162,6 +151,15 @@ absl::Status ReplaceFile(const std::string& path, std::string_view content,
   return ReplaceFile(path, write, secret_mode);
 }
 
-absl::Status SyncFolderOf(const std::string& path) { return SyncFolder(FolderOf(path)); }
+absl::Status SyncFolder(const std::string& folder) {
+  const std::string path = folder.empty() ? "." : folder;
+  const Descriptor handle(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!handle.open() || fsync(handle.get()) != 0) return FileError(errno, "write", path);
+  return absl::OkStatus();
+}
+
+absl::Status SyncFolderOf(const std::string& path) {
+  return SyncFolder(std::filesystem::path(path).parent_path());
+}
 
 }  // namespace decentd

@@ -13,7 +13,7 @@
 namespace decentd {
 
 // Creates a file, which is durable on return. ALREADY_EXISTS leaves the existing file unchanged.
-// After any other error, the file does not exist.
+// After any other error, the file does not exist. The umask does not reduce a private mode.
 absl::Status CreateFile(const std::string& path, std::string_view content, int mode = 0644);
 
 // The file that a symbolic link names, also if it does not exist yet, or else `path`. Replacing the
@@ -34,7 +34,9 @@ absl::Status ReplaceFile(const std::string& path,
 // stays unchanged.
 absl::Status CheckReplaceable(const std::string& path);
 
-// Makes the entry of a new folder durable.
+// Makes the new, renamed and removed names in the folder durable.
+absl::Status SyncFolder(const std::string& folder);
+// The same for the folder that contains `path`.
 absl::Status SyncFolderOf(const std::string& path);
 
 }  // namespace decentd

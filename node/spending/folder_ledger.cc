@@ -12,13 +12,13 @@
 #include <cmath>
 #include <filesystem>
 #include <optional>
-#include <thread>
 #include <tuple>
 
 #include "absl/strings/str_format.h"
 #include "absl/time/civil_time.h"
 #include "node/core/check.h"
 #include "node/process/child_process.h"
+#include "node/process/file_lock.h"
 #include "node/process/write_file.h"
 #include "node/text/text.h"
 
@@ -119,17 +119,9 @@ class LockedPage {
     const int fd = open(path_.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0) return FileError("open", path_);
     file_ = Descriptor(fd);
-    const auto deadline =
-        std::chrono::steady_clock::now() + (stuck_ ? kRepeatedLockWait : kMaxLockWait);
-    while (flock(fd, LOCK_EX | LOCK_NB) != 0) {
-      const bool busy = errno == EWOULDBLOCK;
-      if (!busy || std::chrono::steady_clock::now() > deadline) {
-        stuck_ = true;
-        return FileError("lock", path_);
-      }
-      std::this_thread::sleep_for(std::chrono::microseconds(200));
-    }
-    stuck_ = false;
+    const bool locked = LockFile(fd, stuck_ ? kRepeatedLockWait : kMaxLockWait);
+    stuck_ = !locked;
+    if (!locked) return FileError("lock", path_);
     return ReadRows();
   }
 

@@ -42,6 +42,23 @@ char32_t TakeCharacter(std::string_view& text) {
   return length > 0 ? static_cast<char32_t>(code) : kReplacementCharacter;
 }
 
+std::string Utf8Of(char32_t code) {
+  std::string text;
+  AppendCharacter(text, static_cast<utf8proc_int32_t>(code));
+  return text;
+}
+
+bool IsInvisible(char32_t code) {
+  const auto is_in = [&](char32_t first, char32_t last) { return code >= first && code <= last; };
+  if (is_in(0xFE00, 0xFE0F) || is_in(0x180B, 0x180D)) return false;
+  // Unicode reserves these for further invisible characters, and utf8proc knows only assigned ones.
+  if (code == 0x2065 || is_in(0xFFF0, 0xFFF8) || is_in(0xE0000, 0xE0FFF)) return true;
+  const utf8proc_category_t category = CategoryOf(code);
+  return category == UTF8PROC_CATEGORY_CC || category == UTF8PROC_CATEGORY_CF ||
+         category == UTF8PROC_CATEGORY_ZL || category == UTF8PROC_CATEGORY_ZP ||
+         utf8proc_get_property(static_cast<utf8proc_int32_t>(code))->ignorable != 0;
+}
+
 bool IsWideCharacter(char32_t code) {
   return code >= 0x80 && utf8proc_charwidth(static_cast<utf8proc_int32_t>(code)) == 2;
 }

@@ -10,6 +10,11 @@ namespace decentd {
 
 // Removes the first character from `text`, and returns it. REQUIRES: the text is not empty.
 char32_t TakeCharacter(std::string_view& text);
+std::string Utf8Of(char32_t code);
+
+// Whether the character controls, hides or reorders text, or has no shape. The selectors that
+// choose the shape of an emoji or a Mongolian letter count as visible.
+bool IsInvisible(char32_t code);
 
 // Whether the character fills two columns, as those of Chinese, Japanese and Korean do.
 bool IsWideCharacter(char32_t code);

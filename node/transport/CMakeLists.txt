@@ -17,7 +17,7 @@ decentd_library(transport
     sockets.cc
     stream.cc
     work_timer.cc
-  DEPS core crypto log text peer_proto gRPC::grpc++ spdlog::spdlog absl::status absl::statusor absl::strings)
+  DEPS core crypto log text url peer_proto gRPC::grpc++ spdlog::spdlog absl::status absl::statusor absl::strings)
 if(gRPC_VERSION VERSION_GREATER_EQUAL 1.65)
   target_link_libraries(transport PUBLIC absl::log_globals absl::log_initialize absl::log_sink_registry)
 endif()

@@ -2,6 +2,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "node/text/url.h"
 
 namespace decentd {
 
@@ -161,7 +162,7 @@ std::string ReadableAddress(const std::string& grpc_peer) {
   if (absl::StartsWith(address, "ipv4:") || absl::StartsWith(address, "ipv6:")) {
     address.erase(0, 5);
   }
-  return absl::StrReplaceAll(address, {{"%5B", "["}, {"%5D", "]"}, {"%25", "%"}});
+  return PercentDecoded(address);
 }
 
 std::shared_ptr<AcceptedStream> AcceptedStream::Make(StreamContext context,

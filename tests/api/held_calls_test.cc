@@ -321,5 +321,16 @@ TEST(HeldCalls, AnEqualCallStaysDeclined) {
   EXPECT_TRUE(repeats(hidden, {{"", "shell", R"({"a": "\u200b"})"}}));
 }
 
+TEST(HeldCalls, AStoredQuestionCanHaveAnInvisibleCharacterOrItsCode) {
+  const std::vector<ToolCall> calls = {{"", "shell", "{\"a\": \"\u3164\"}"}};
+  Approval approval;
+  approval.shown = calls;
+  EXPECT_TRUE(HasShown(approval, calls));
+  approval.shown[0].arguments = R"({"a": "<U+3164>"})";
+  EXPECT_TRUE(HasShown(approval, calls));
+  approval.shown[0].arguments = R"({"a": ""})";
+  EXPECT_FALSE(HasShown(approval, calls));
+}
+
 }  // namespace
 }  // namespace decentd::held_calls_test

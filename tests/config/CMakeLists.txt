@@ -16,9 +16,10 @@ decentd_test(config_test
     roster_line_test.cc
     roster_plan_test.cc
     roster_words_test.cc
+    stored_keys_test.cc
     units_test.cc
     yaml_document_test.cc
-  DEPS config)
+  DEPS config absl::time)
 target_link_libraries(config_test PRIVATE Iconv::Iconv)
 
 find_package(Python3 COMPONENTS Interpreter REQUIRED)

@@ -8,6 +8,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/process/file_lock.h"
 #include "node/text/text.h"
 #include "tests/config/temporary_folder.h"
 
@@ -77,6 +78,21 @@ TEST(Files, ConcurrentWritersLeaveOneWholeContent) {
       }
     });
   }
+}
+
+TEST(Files, ALockedFolderExcludesOthersUntilItsDescriptorCloses) {
+  const TemporaryFolder folder;
+  Descriptor first = LockFolder(folder.path());
+  ASSERT_TRUE(first.open());
+  for (const LockWait wait : {kNoLockWait, LockWait(std::chrono::milliseconds(2))}) {
+    EXPECT_FALSE(LockFolder(folder.path(), wait).open());
+    EXPECT_EQ(errno, EWOULDBLOCK);
+  }
+  std::thread second([&] { EXPECT_TRUE(LockFolder(folder.path(), std::chrono::hours(1)).open()); });
+  first.Close();
+  second.join();
+  EXPECT_FALSE(LockFolder(folder / "missing").open());
+  EXPECT_EQ(errno, ENOENT);
 }
 
 TEST(Files, ReadTextFileChecksTheSizeAndNamesThePath) {

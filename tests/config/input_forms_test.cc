@@ -82,6 +82,7 @@ TEST(InputForms, ACardKeepsAnOwnerOutsideAscii) {
   node.worker = true;
   node.owner = "Müller GmbH";
   EXPECT_EQ(ParseCard(EncodeCard(node, *NewEd25519Signer()).value())->owner, node.owner);
+  EXPECT_THAT(EncodeCard(node, *NewEd25519Signer()).value(), HasSubstr("M%c3%bcller%20GmbH"));
   node.owner = "M\xFCller";  // Latin-1
   EXPECT_FALSE(CheckNodeFields(node).ok());
 }

@@ -1,5 +1,8 @@
 #include "node/config/units.h"
 
+#include <random>
+
+#include "absl/time/time.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "node/text/nearest_word.h"
@@ -19,6 +22,28 @@ TEST(Duration, HasAUnit) {
   for (const char* text : {"", "30", "1h30", "3w", "s", "-1s", "1,5s", "1.500s", "3M", "0.1ms", "0x1s", "inf",
                            "99999999999999999999s", "9999999999999999d"}) {
     EXPECT_THAT(MessageOf(ParseDuration(text).status()), HasSubstr("500ms, 30s, 2m")) << text;
+  }
+}
+
+TEST(Duration, AnOptionHasEachFormOfSettingsAndOfAbseil) {
+  std::mt19937 random(1);
+  const auto any = [&](std::initializer_list<const char*> parts) {
+    return parts.begin()[random() % parts.size()];
+  };
+  for (int i = 0; i < 3'000; ++i) {
+    std::string text = any({"", "", "+"});
+    for (size_t left = 1 + random() % 2; left > 0; --left) {
+      Append(text, any({"2", "007", "1.5", ".5", "5.", "1.500", "0.001", "90000"}),
+             any({"ns", "us", "ms", "s", "m", "h", "d", "min", " s"}));
+    }
+    const std::optional<double> read = ParseMilliseconds(text);
+    ASSERT_TRUE(read.has_value()) << text;
+    if (absl::Duration other; absl::ParseDuration(text, &other)) {
+      EXPECT_NEAR(read.value_or(0), absl::ToDoubleMilliseconds(other), 1e-3) << text;
+    }
+    if (const auto setting = ParseDuration(text); setting.ok()) {
+      EXPECT_NEAR(read.value_or(0), static_cast<double>(*setting), 0.5) << text;
+    }
   }
 }
 

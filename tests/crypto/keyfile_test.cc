@@ -93,6 +93,15 @@ TEST_F(KeyFile, IsReadableByItsOwnerOnlyWhateverTheUmask) {
   EXPECT_EQ(info.st_mode & 07777, 0600u);
 }
 
+TEST_F(KeyFile, StaysWritableUnderAStrictUmask) {
+  const mode_t before = umask(0277);
+  Create("");
+  umask(before);
+  struct stat info {};
+  ASSERT_EQ(stat(path_.c_str(), &info), 0);
+  EXPECT_EQ(info.st_mode & 07777, 0600u);
+}
+
 TEST_F(KeyFile, SaysWhatItIsAndShowsThePublicKey) {
   const std::string key = Create("");
   EXPECT_EQ(Read().rfind("decentd identity key, version 1\n", 0), 0u);

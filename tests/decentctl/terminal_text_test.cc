@@ -25,6 +25,7 @@ TEST(PrintableText, InvisibleFormatCharactersBecomeVisible) {
                           "b"),
             "a<U+202E>b");
   EXPECT_EQ(PrintableText("\xE2\x81\xA6x\xEF\xBB\xBF"), "<U+2066>x<U+FEFF>");
+  EXPECT_EQ(PrintableText("a\u3164❤\uFE0F\u200D🔥"), "a<U+3164>❤\uFE0F\u200D🔥");
 }
 
 TEST(PrintableText, OrdinaryTextDoesNotChange) {
@@ -84,7 +85,9 @@ TEST(Numbers, HaveASuitableUnit) {
 TEST(ParseTimeout, AcceptsAPositiveTimeWithAUnit) {
   EXPECT_EQ(*ParseTimeout("90s"), absl::Seconds(90));
   EXPECT_EQ(*ParseTimeout("1h30m"), absl::Minutes(90));
-  for (const char* bad : {"", "5", "0s", "-1s", "inf", "5 m", "1000000h", "m"}) {
+  EXPECT_EQ(*ParseTimeout("2min"), absl::Minutes(2));
+  EXPECT_EQ(*ParseTimeout("1.500s"), absl::Milliseconds(1'500));
+  for (const char* bad : {"", "5", "0s", "-1s", "inf", "1000000h", "m"}) {
     EXPECT_FALSE(ParseTimeout(bad).ok()) << bad;
   }
 }

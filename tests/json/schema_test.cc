@@ -35,7 +35,8 @@ const json kKeywordCases = R"([
   [{"dependentRequired": {"a": ["b"]}}, {"b": 1}, {"a": 1}],
   [{"items": [{"type": "integer"}], "additionalItems": false}, [1], [1, 2]],
   [{"allOf": [{"properties": {"a": {}}}], "unevaluatedProperties": false}, {"a": 1}, {"b": 1}],
-  [{"$id": "urn:a", "$defs": {"a b": {"maximum": 1}}, "$ref": "#/$defs/a%20b"}, 1, 2]
+  [{"$id": "urn:a", "$defs": {"a b": {"maximum": 1}}, "$ref": "#/$defs/a%20b"}, 1, 2],
+  [{"$defs": {"50%off": {"maximum": 1}}, "$ref": "#/$defs/50%off"}, 1, 2]
 ])"_json;
 
 TEST(SchemaKeywords, SeparateValidFromInvalidValues) {

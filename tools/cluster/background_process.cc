@@ -17,6 +17,8 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "node/config/files.h"
+#include "node/process/child_process.h"
+#include "node/process/process_stat.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -24,27 +26,13 @@ namespace {
 
 constexpr absl::Duration kTimeToStop = absl::Seconds(30);
 
-std::string BootId() {
-  std::string id;
-  std::ifstream("/proc/sys/kernel/random/boot_id") >> id;
-  return id;
-}
+std::string BootId() { return std::string(Trim(ReadFromProc("sys/kernel/random/boot_id"))); }
 
 // Empty if the process has ended.
 std::string StartTimeOf(pid_t pid) {
-  const std::string stat = ReadFileBytes(Concat("/proc/", pid, "/stat"), 4096).value_or("");
-  // The fields of proc(5) after the program's name, which can contain any character.
-  constexpr size_t kState = 1, kThreads = 18, kStartTime = 20;
-  const auto fields = Split(std::string_view(stat).substr(stat.rfind(')') + 1), ' ');
+  const ProcessStat process = StatOfProcess(Concat(pid));
   // The last thread of a zombie closes its ports and releases its locks.
-  if (fields.size() <= kStartTime || (fields[kState] == "Z" && fields[kThreads] == "1")) return "";
-  return std::string(fields[kStartTime]);
-}
-
-std::vector<char*> NullTerminated(std::vector<std::string>& words) {
-  std::vector<char*> pointers(words.size() + 1);
-  for (size_t i = 0; i < words.size(); ++i) pointers[i] = words[i].data();
-  return pointers;
+  return process.state == "Z" && process.threads == "1" ? "" : process.start;
 }
 
 // Otherwise, a daemon would keep the locks and pipes of the calling script open.
@@ -100,7 +88,7 @@ bool BackgroundProcess::HasVariable(const std::string& variable) const {
 
 absl::Status BackgroundProcess::Start(std::vector<std::string> command,
                                       std::vector<std::string> variables) const {
-  const std::vector<char*> argv = NullTerminated(command), envp = NullTerminated(variables);
+  const std::vector<char*> argv = PointersTo(command), envp = PointersTo(variables);
   const int output = open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
   if (output < 0) return absl::ErrnoToStatus(errno, "cannot write " + log);
   int gate[2] = {-1, -1};
@@ -146,7 +134,7 @@ absl::Status StopProcesses(const std::vector<BackgroundProcess>& processes) {
 }
 
 absl::Status RunToEnd(std::vector<std::string> command) {
-  const std::vector<char*> argv = NullTerminated(command);
+  const std::vector<char*> argv = PointersTo(command);
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);

@@ -13,6 +13,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/process/child_process.h"
+#include "node/process/process_stat.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -38,9 +41,7 @@ absl::StatusOr<DaemonProcess> DaemonProcess::Start(const std::string& program,
                                                    const std::vector<std::string>& arguments) {
   std::vector<std::string> words = {program, "--config", config};
   words.insert(words.end(), arguments.begin(), arguments.end());
-  std::vector<char*> argv;
-  for (std::string& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
+  const std::vector<char*> argv = PointersTo(words);
   const pid_t parent = getpid();
   const pid_t pid = fork();
   if (pid < 0) return absl::ErrnoToStatus(errno, absl::StrCat("cannot start ", program));
@@ -73,16 +74,9 @@ std::string DaemonProcess::Proc(const char* name) const {
 }
 
 double DaemonProcess::CpuSeconds() const {
-  std::ifstream file(Proc("stat"));
-  std::string line;
-  std::getline(file, line);
-  const size_t end = line.rfind(')');  // the program's name can contain any character
-  if (end == std::string::npos) return 0;
-  std::istringstream fields(line.substr(end + 1));
-  std::string skipped;
-  for (int i = 3; i < 14; ++i) fields >> skipped;  // proc(5): utime is field 14, stime 15
+  const ProcessStat process = StatOfProcess(Concat(pid_));
   double user = 0, system = 0;
-  fields >> user >> system;
+  if (!ParseNumber(process.user_ticks, user) || !ParseNumber(process.system_ticks, system)) return 0;
   return (user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
 }
 

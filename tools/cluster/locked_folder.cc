@@ -1,7 +1,5 @@
 #include "tools/cluster/locked_folder.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -9,6 +7,7 @@
 #include <string_view>
 
 #include "node/config/files.h"
+#include "node/process/file_lock.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -38,16 +37,14 @@ absl::Status MakeFolders(const std::filesystem::path& path) {
 absl::StatusOr<std::unique_ptr<LockedFolder>> LockedFolder::Open(const std::filesystem::path& path,
                                                                  std::ostream& progress) {
   if (absl::Status status = MakeFolders(path); !status.ok()) return status;
-  const int lock = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (lock < 0) return absl::ErrnoToStatus(errno, "cannot open " + path.string());
-  std::unique_ptr<LockedFolder> folder(new LockedFolder(path, lock));
-  if (flock(lock, LOCK_EX | LOCK_NB) == 0) return folder;
-  progress << "Waiting for another command that uses " << path.string() << " ..." << std::endl;
-  if (flock(lock, LOCK_EX) != 0) return absl::ErrnoToStatus(errno, "cannot lock " + path.string());
-  return folder;
+  Descriptor lock = LockFolder(path, kNoLockWait);
+  if (!lock.open() && errno == EWOULDBLOCK) {
+    progress << "Waiting for another command that uses " << path.string() << " ..." << std::endl;
+    lock = LockFolder(path);
+  }
+  if (!lock.open()) return absl::ErrnoToStatus(errno, "cannot lock " + path.string());
+  return std::unique_ptr<LockedFolder>(new LockedFolder(path, std::move(lock)));
 }
-
-LockedFolder::~LockedFolder() { close(lock_); }
 
 absl::Status LockedFolder::Commit(const std::vector<FileChange>& changes) const {
   if (changes.empty()) return absl::OkStatus();

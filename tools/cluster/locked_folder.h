@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "node/process/child_process.h"
 
 namespace decentd {
 
@@ -28,9 +29,6 @@ class LockedFolder {
   // waits.
   static absl::StatusOr<std::unique_ptr<LockedFolder>> Open(const std::filesystem::path& path,
                                                             std::ostream& progress);
-  ~LockedFolder();
-  LockedFolder(const LockedFolder&) = delete;
-  LockedFolder& operator=(const LockedFolder&) = delete;
 
   // Atomically stores the changes in a journal. REQUIRES: no changes are pending.
   absl::Status Commit(const std::vector<FileChange>& changes) const;
@@ -40,11 +38,12 @@ class LockedFolder {
   absl::Status ApplyPending() const;
 
  private:
-  LockedFolder(std::filesystem::path path, int lock) : path_(std::move(path)), lock_(lock) {}
+  LockedFolder(std::filesystem::path path, Descriptor lock)
+      : path_(std::move(path)), lock_(std::move(lock)) {}
   std::string JournalPath() const { return path_ / "decentd.pending"; }
 
   const std::filesystem::path path_;
-  const int lock_;
+  const Descriptor lock_;
 };
 
 }  // namespace decentd

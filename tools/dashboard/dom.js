@@ -39,13 +39,10 @@ export function fill(element, ...children) {
   return append(element, children);
 }
 
-// Control characters except tab and line end, characters that change the direction of text, and
-// invisible characters, which can hide whole prompts.
-const HIDDEN = new RegExp(
-  '[\\u0000-\\u0008\\u000b-\\u001f\\u007f-\\u009f\\u00ad\\u061c\\u115f\\u1160\\u180e\\u200b' +
-    '\\u200e\\u200f\\u2028-\\u202e\\u2060-\\u206f\\u3164\\ufeff\\uffa0\\ufff9-\\ufffb' +
-    '\\u{e0000}-\\u{e007f}\\u{e0100}-\\u{e01ef}]',
-  'gu');
+// IsInvisible of node/text/unicode.h, except for tab, line end and the two joiners. Such characters
+// can change the direction of text, and hide whole prompts.
+const HIDDEN =
+  /(?![\t\n\u200c-\u200d]|[\u180b-\u180d]|[\ufe00-\ufe0f])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{DI}]/gu;
 
 export const countHidden = (text) => text.match(HIDDEN)?.length ?? 0;
 

@@ -26,8 +26,8 @@ REPORT = (*SHARED, "node/asking/", "node/council/", "node/report/")
 # Module -> folders (ending in '/') and headers that it may include in addition to its own. A file
 # belongs to the longest matching module. Headers of other projects are always allowed here.
 MAY_INCLUDE = {
-    "crypto/": (),
-    "storage/": (),
+    "crypto/": ("node/process/write_file.h",),
+    "storage/": ("node/process/write_file.h", "node/process/file_lock.h"),
     "node/core/": ("crypto/digest.h", "crypto/signer.h"),  # digests, and public keys as values
     "node/codec/": ("node/core/", "crypto/", "decentd/"),
     "node/proof/": ("node/core/", "node/codec/", "node/text/", "crypto/"),

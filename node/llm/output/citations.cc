@@ -4,11 +4,13 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "nlohmann/json.hpp"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {
@@ -21,16 +23,9 @@ constexpr size_t kMaxCitationBytes = 16 * 1024;  // of all lines
 std::string CitedUrl(std::string_view url) {
   url = Trim(url);
   if (!url.starts_with("https://") && !url.starts_with("http://")) return "";
-  std::string escaped;
-  for (const char c : url) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte <= ' ' || byte == 0x7F || std::string_view("<>\"`[]").find(c) != std::string::npos) {
-      absl::StrAppendFormat(&escaped, "%%%02X", byte);
-    } else {
-      escaped += c;
-    }
-  }
-  return escaped;
+  return PercentEncoded(url, [](char c) {
+    return !absl::ascii_iscntrl(c) && std::string_view(" <>\"`[]").find(c) == std::string::npos;
+  });
 }
 
 std::string_view AfterCharacters(std::string_view text, uint64_t count) {

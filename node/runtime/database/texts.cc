@@ -6,6 +6,7 @@
 #include "absl/time/time.h"
 #include "node/core/second_pass.h"
 #include "node/proof/causes.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -40,9 +41,7 @@ std::string QuestionForLists(const Query& query) {
   const std::string& text = last.content;
   if (text.empty() && !last.images.empty()) return "(picture)";
   if (text.size() <= kMaxBytes) return text;
-  size_t end = kMaxBytes;
-  while (end > 0 && (static_cast<uint8_t>(text[end]) & 0xC0) == 0x80) --end;  // whole characters
-  return text.substr(0, end) + "…";
+  return Concat(Utf8Prefix(text, kMaxBytes), "…");
 }
 
 std::string CausesOfFailure(const Round& round) {

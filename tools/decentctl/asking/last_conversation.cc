@@ -1,7 +1,6 @@
 #include "tools/decentctl/asking/last_conversation.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 #include "crypto/keyfile.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/process/file_lock.h"
 #include "node/text/text.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/asking/terminal_id.h"
@@ -54,23 +54,6 @@ std::string AskerOfCommand() {
   static const std::string asker = SeatsOfCommand().empty() ? "" : Concat(getsid(0));
   return asker;
 }
-
-// A conversation and its record change together. Without a folder or locks, this does nothing.
-class ConversationsLock {
- public:
-  explicit ConversationsLock(const fs::path& folder)
-      : descriptor_(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
-    if (descriptor_ >= 0) flock(descriptor_, LOCK_EX);
-  }
-  ~ConversationsLock() {
-    if (descriptor_ >= 0) close(descriptor_);
-  }
-  ConversationsLock(const ConversationsLock&) = delete;
-  ConversationsLock& operator=(const ConversationsLock&) = delete;
-
- private:
-  const int descriptor_;
-};
 
 LastQuestion QuestionOfOldMarks(const std::string& stem) {
   LastQuestion last;
@@ -250,7 +233,8 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
                  : Concat("cannot store conversations in ", folder_.string(),
                           "; make the folder writable, or set XDG_STATE_HOME"));
   }
-  const ConversationsLock lock(folder_);
+  // A conversation and its record change together, unless the file system has no locks.
+  const Descriptor lock = LockFolder(folder_);
   const std::string file = ConversationFile();
   const absl::StatusOr<std::string> bytes = ReadFileBytes(file, 2 * limits::kMaxBundleBytes);
   if (!bytes.ok()) return bytes.status();
@@ -275,7 +259,7 @@ absl::Status LastConversation::Note(const QuestionEvent& event) const {
   const bool is_plain_start = event.kind == kBegun && event.choice.empty();
   if (is_plain_start && !up::Exists(folder_)) return absl::OkStatus();
   if (absl::Status made = MakeFolders(folder_); !made.ok()) return made;
-  const ConversationsLock lock(folder_);
+  const Descriptor lock = LockFolder(folder_);
   if (!event.conversation.empty()) return Store(event);
   for (const std::string& place : places_) {
     WriteQuestion(StemOf(place), AfterOwnEvent(ReadQuestion(StemOf(place)), event));

@@ -8,46 +8,25 @@
 #include <csignal>
 #include <cstdint>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <utility>
 #include <vector>
 
 #include "crypto/digest.h"
+#include "node/process/process_stat.h"
 #include "node/process/run_program.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
-std::string ReadFromProc(const std::string& name) {
-  std::ostringstream text;
-  text << std::ifstream("/proc/" + name).rdbuf();
-  return text.str();
-}
-
-// From proc_pid_stat(5). All are empty if the process does not exist.
-struct ProcessFacts {
-  std::string pid{}, parent{}, terminal{}, start{};
+struct ProcessFacts : ProcessStat {
   std::string command{};  // each argument ends with a zero byte
-  std::string group{}, foreground_group{}, ignored_signals{}, caught_signals{};
 };
 
 ProcessFacts FactsOfProcess(std::string_view pid) {
-  const std::string stat = ReadFromProc(Concat(pid, "/stat"));
-  // The second field is the program's name, which can contain spaces.
-  const auto fields = Split(std::string_view(stat).substr(stat.rfind(')') + 1), ' ');
-  const auto field = [&](size_t number) { return std::string(fields[number - 2]); };
-  if (fields.size() <= 32) return {};
-  return {.pid = stat.substr(0, stat.find(' ')),
-          .parent = field(4),
-          .terminal = field(7),
-          .start = field(22),
-          .command = ReadFromProc(Concat(pid, "/cmdline")),
-          .group = field(5),
-          .foreground_group = field(8),
-          .ignored_signals = field(33),
-          .caught_signals = field(34)};
+  ProcessFacts facts{StatOfProcess(pid)};
+  if (!facts.pid.empty()) facts.command = ReadFromProc(Concat(pid, "/cmdline"));
+  return facts;
 }
 
 bool HasSignal(const std::string& set, unsigned number) {

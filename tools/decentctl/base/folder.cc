@@ -10,6 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/client/http_call.h"
 #include "node/config/client_config.h"
+#include "node/process/child_process.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -34,13 +35,7 @@ absl::StatusOr<fs::path> CouncilFolder(fs::path folder) {
   return (whole / "").parent_path();
 }
 
-std::string ShellWord(const std::string& text) {
-  const bool plain = std::ranges::all_of(text, [](char c) {
-    return absl::ascii_isalnum(c) || c == '/' || c == '.' || c == '-' || c == '_' || c == ':';
-  });
-  return plain ? text
-               : Concat("'", PrintableText(absl::StrReplaceAll(text, {{"'", "'\\''"}})), "'");
-}
+std::string ShellWord(const std::string& text) { return PrintableText(QuotedForShell(text)); }
 
 bool MakeDefaultClient(const Site& site) {
   const Environment environment = ProcessEnvironment();

@@ -1,8 +1,6 @@
 #include "tools/decentctl/review/memory.h"
 
-#include <dirent.h>
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <chrono>
@@ -13,6 +11,7 @@
 #include "node/config/files.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
+#include "node/process/file_lock.h"
 #include "node/process/write_file.h"
 #include "node/text/text.h"
 #include "tools/cluster/locked_folder.h"
@@ -84,14 +83,7 @@ void Records::RemoveOld(std::chrono::days age) const {
 
 std::shared_ptr<void> Records::Lock() const {
   if (folder_.empty() || !MakeFolders(folder_).ok()) return nullptr;
-  DIR* const folder = opendir(folder_.c_str());
-  if (folder == nullptr) return nullptr;
-  const absl::Time latest = absl::Now() + absl::Seconds(20);
-  while (flock(dirfd(folder), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK &&
-         absl::Now() < latest) {
-    absl::SleepFor(absl::Milliseconds(20));
-  }
-  return {folder, [](DIR* held) { closedir(held); }};
+  return std::make_shared<Descriptor>(LockFolder(folder_, std::chrono::seconds(20)));
 }
 
 std::string OwnerOfClone(const std::string& git_folder) {

@@ -11,6 +11,7 @@
 #include "node/text/inert_markdown.h"
 #include "node/text/squeezed.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 #include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -20,12 +21,8 @@ namespace {
 constexpr char kSarifRule[] = "finding";
 
 Json SarifLocation(const CodePlace& place) {
-  std::string uri;
-  for (const unsigned char c : place.file) {
-    const bool plain =
-        (c < 0x80 && std::isalnum(c) != 0) || c == '/' || c == '.' || c == '-' || c == '_';
-    uri += plain ? std::string(1, static_cast<char>(c)) : absl::StrFormat("%%%02X", c);
-  }
+  const std::string uri =
+      PercentEncoded(place.file, [](char c) { return IsPlainInUrl(c) || c == '/'; });
   Json location;
   location["physicalLocation"]["artifactLocation"]["uri"] = uri;
   Json region = {{"startLine", place.line}, {"endLine", place.line}};

@@ -1,7 +1,5 @@
 #include "tools/decentctl/table/ledger.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -17,6 +15,7 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/json/reader.h"
+#include "node/process/file_lock.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/base/table_states.h"
@@ -51,8 +50,7 @@ absl::Status CreateLedger(const std::string& folder) {
 
 absl::StatusOr<Descriptor> LockLedger(const std::string& folder) {
   if (absl::Status created = CreateLedger(folder); !created.ok()) return created;
-  Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
+  if (Descriptor lock = LockFolder(folder, kNoLockWait); lock.open()) return lock;
   return UnusableLedger(folder,
                         errno == EWOULDBLOCK ? "another run uses it" : std::strerror(errno));
 }

@@ -11,37 +11,15 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "node/config/units.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd {
 namespace {
 
-constexpr char32_t kReplacement = 0xFFFD;
-
-// The next code point and its length in bytes; U+FFFD and 1 if it is not UTF-8.
-std::pair<char32_t, size_t> Next(std::string_view text) {
-  utf8proc_int32_t code = 0;
-  const utf8proc_ssize_t length =
-      utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-                       static_cast<utf8proc_ssize_t>(text.size()), &code);
-  if (length <= 0) return {kReplacement, 1};
-  return {static_cast<char32_t>(code), static_cast<size_t>(length)};
-}
-
-void AppendUtf8(std::string& out, char32_t code) {
-  utf8proc_uint8_t bytes[4];
-  const utf8proc_ssize_t length =
-      utf8proc_encode_char(static_cast<utf8proc_int32_t>(code), bytes);
-  out.append(reinterpret_cast<const char*>(bytes), static_cast<size_t>(length));
-}
-
-// Control characters, and format characters, which reorder or hide text. Scripts and emoji need the
-// two joiners.
-bool IsHidden(char32_t code) {
-  if (code == 0x200C || code == 0x200D) return false;
-  const utf8proc_category_t category = utf8proc_category(static_cast<utf8proc_int32_t>(code));
-  return category == UTF8PROC_CATEGORY_CC || category == UTF8PROC_CATEGORY_CF;
-}
+// Scripts and emoji need the two joiners.
+bool IsHidden(char32_t code) { return code != 0x200C && code != 0x200D && IsInvisible(code); }
 
 // Terminals follow the C library, which has more columns for vowel signs and two ranges of symbols.
 size_t Width(char32_t code) {
@@ -72,22 +50,21 @@ std::string PrintableText(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
-    const auto [code, length] = Next(text);
-    text.remove_prefix(length);
+    const char32_t code = TakeCharacter(text);
     if (code == '\r') {
       if (text.empty() || text.front() != '\n') out += '\n';
     } else if (code == '\n' || code == '\t') {
       out += static_cast<char>(code);
     } else if (code < 0x20) {
-      AppendUtf8(out, 0x2400 + code);  // the symbol for it: ␛ for ESC
+      out += Utf8Of(0x2400 + code);  // the symbol for it: ␛ for ESC
     } else if (code == 0x7F) {
-      AppendUtf8(out, 0x2421);
+      out += Utf8Of(0x2421);
     } else if (code == 0x2028 || code == 0x2029) {
       out += '\n';
     } else if (IsHidden(code)) {
       absl::StrAppendFormat(&out, "<U+%04X>", static_cast<uint32_t>(code));
     } else {
-      AppendUtf8(out, code);
+      out += Utf8Of(code);
     }
   }
   return out;
@@ -110,27 +87,22 @@ std::string PrintableLine(std::string_view text) {
 std::string PrintableJson(std::string_view json) {
   std::string out;
   while (!json.empty()) {
-    const auto [character, length] = Next(json);
-    const uint32_t code = character;
-    if (code < 0x7F || !(IsHidden(code) || code == 0x2028 || code == 0x2029)) {
-      out += json.substr(0, length);
+    const std::string_view before = json;
+    const uint32_t code = TakeCharacter(json);
+    if (code < 0x7F || !IsHidden(code)) {
+      out += before.substr(0, before.size() - json.size());
     } else if (code < 0x10000) {
       absl::StrAppendFormat(&out, "\\u%04x", code);
     } else {
       absl::StrAppendFormat(&out, "\\u%04x\\u%04x", 0xD7C0 + (code >> 10), 0xDC00 + (code & 0x3FF));
     }
-    json.remove_prefix(length);
   }
   return out;
 }
 
 size_t DisplayWidth(std::string_view text) {
   size_t width = 0;
-  while (!text.empty()) {
-    const auto [code, length] = Next(text);
-    width += Width(code);
-    text.remove_prefix(length);
-  }
+  while (!text.empty()) width += Width(TakeCharacter(text));
   return width;
 }
 
@@ -151,11 +123,10 @@ std::string Shorten(std::string_view text, size_t width) {
   if (width < used) return "";
   std::string out;
   while (!text.empty()) {
-    const auto [code, length] = Next(text);
-    if (used + Width(code) > width) break;
+    const char32_t code = TakeCharacter(text);
     used += Width(code);
-    out += text.substr(0, length);
-    text.remove_prefix(length);
+    if (used > width) break;
+    out += Utf8Of(code);
   }
   return out + ellipsis;
 }
@@ -205,9 +176,8 @@ std::string FormatOptional(const std::optional<uint64_t>& value) {
 }
 
 absl::StatusOr<absl::Duration> ParseTimeout(const std::string& text) {
-  absl::Duration duration;
-  if (!absl::ParseDuration(text, &duration) || duration <= absl::ZeroDuration() ||
-      duration > absl::Hours(24 * 365)) {
+  const absl::Duration duration = absl::Milliseconds(ParseMilliseconds(text).value_or(0));
+  if (duration <= absl::ZeroDuration() || duration > absl::Hours(24 * 365)) {
     return absl::InvalidArgumentError(
         absl::StrCat("invalid duration '", PrintableLine(text),
                      "'; expected a number with a unit, such as 90s, ", "5m or 1h30m"));

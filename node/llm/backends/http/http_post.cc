@@ -14,6 +14,7 @@
 #include "node/http/authorities.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 
 namespace decentd::llm {
 namespace {
@@ -24,19 +25,6 @@ constexpr int kMaxUnacknowledgedMs = 60'000;  // for data and probes
 constexpr std::chrono::seconds kWaitAfterLastEvent{1};
 // With interim replies and trailers. Before version 8.3, libcurl keeps any number of headers.
 constexpr size_t kMaxHeaderBytes = size_t{256} << 10;
-
-// In lower case. Empty if the URL is invalid.
-std::string PartOfAddress(const std::string& url, CURLUPart part) {
-  const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parts(curl_url(), curl_url_cleanup);
-  char* text = nullptr;
-  if (parts == nullptr || curl_url_set(parts.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK ||
-      curl_url_get(parts.get(), part, &text, CURLU_DEFAULT_PORT) != CURLUE_OK) {
-    return "";
-  }
-  std::string value = LowerCase(text);
-  curl_free(text);
-  return value;
-}
 
 int LimitUnacknowledgedTime(void* /*data*/, curl_socket_t socket, curlsocktype /*purpose*/) {
   setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &kMaxUnacknowledgedMs, sizeof(int));
@@ -53,7 +41,7 @@ bool HasStreamEvent(std::string_view data) {
 }  // namespace
 
 bool IsLoopbackUrl(const std::string& url) {
-  const std::string host = PartOfAddress(url, CURLUPART_HOST);
+  const std::string host = ParseUrl(url).value_or(Url()).host;
   in_addr address{};
   if (inet_pton(AF_INET, host.c_str(), &address) == 1) {
     return (ntohl(address.s_addr) >> 24) == 127;
@@ -244,12 +232,13 @@ std::string HttpPost::PlainProxy() const {
   long port = 0;
   curl_easy_getinfo(easy_.get(), CURLINFO_PRIMARY_IP, &ip);
   curl_easy_getinfo(easy_.get(), CURLINFO_PRIMARY_PORT, &port);
-  const bool is_plain = PartOfAddress(url_, CURLUPART_SCHEME) == "http";
+  const Url server = ParseUrl(url_).value_or(Url());
+  const bool is_plain = server.scheme == "http";
   if (!may_use_proxy_ || !is_plain || ip == nullptr || port <= 0) return "";
-  const std::string host = PartOfAddress(url_, CURLUPART_HOST);
+  const std::string& host = server.host;
   in_addr address{};
   const bool other_host = inet_pton(AF_INET, host.c_str(), &address) == 1 && host != ip;
-  if (!other_host && PartOfAddress(url_, CURLUPART_PORT) == Concat(port)) return "";
+  if (!other_host && (server.port.empty() ? "80" : server.port) == Concat(port)) return "";
   return ContainsAny(ip, {":"}) ? Concat("[", ip, "]:", port) : Concat(ip, ":", port);
 }
 

@@ -1,38 +1,17 @@
 #include "node/llm/backends/http/urls.h"
 
-#include <memory>
+#include <optional>
 #include <string_view>
 
-#include "curl/curl.h"
 #include "node/text/text.h"
+#include "node/text/url.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
 
-using CurlUrl = std::unique_ptr<CURLU, decltype(&curl_url_cleanup)>;
-
-std::string UrlPart(CURLU* url, CURLUPart part) {
-  char* text = nullptr;
-  if (curl_url_get(url, part, &text, 0) != CURLUE_OK) return "";
-  std::string value = text;
-  curl_free(text);
-  return value;
-}
-
-// The address with another path.
-std::string WithPath(const std::string& url, const std::string& path) {
-  const CurlUrl parts(curl_url(), curl_url_cleanup);
-  curl_url_set(parts.get(), CURLUPART_URL, url.c_str(), 0);
-  curl_url_set(parts.get(), CURLUPART_PATH, path.c_str(), 0);
-  curl_url_set(parts.get(), CURLUPART_FRAGMENT, nullptr, 0);
-  return UrlPart(parts.get(), CURLUPART_URL);
-}
-
 std::string PathOf(const std::string& url) {
-  const CurlUrl parts(curl_url(), curl_url_cleanup);
-  curl_url_set(parts.get(), CURLUPART_URL, url.c_str(), 0);
-  std::string path = UrlPart(parts.get(), CURLUPART_PATH);
+  std::string path = ParseUrl(url).value_or(Url()).path;
   while (path.ends_with('/')) path.pop_back();
   return path;
 }
@@ -40,17 +19,15 @@ std::string PathOf(const std::string& url) {
 }  // namespace
 
 absl::Status CheckServerUrl(const std::string& url) {
-  const CurlUrl parts(curl_url(), curl_url_cleanup);
-  if (parts == nullptr || curl_url_set(parts.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK) {
+  const std::optional<Url> parts = ParseUrl(url);
+  if (!parts) {
     return absl::InvalidArgumentError(
         "url: expected an http or https address such as http://127.0.0.1:8080/v1");
   }
-  const std::string scheme = UrlPart(parts.get(), CURLUPART_SCHEME);
-  if (scheme != "http" && scheme != "https") {
+  if (parts->scheme != "http" && parts->scheme != "https") {
     return absl::InvalidArgumentError("url: expected an address that starts with http or https");
   }
-  if (!UrlPart(parts.get(), CURLUPART_USER).empty() ||
-      !UrlPart(parts.get(), CURLUPART_PASSWORD).empty()) {
+  if (parts->has_credentials) {
     return absl::InvalidArgumentError(
         "url: expected an address without user name and password; use api_key_env or api_key_file");
   }
@@ -63,20 +40,14 @@ std::string RouteUrl(const std::string& url, const WireFormat& format, WireRoute
        {format.route.path, std::string_view(route.at_root ? "/v1" : "")}) {
     if (path.ends_with(end)) path.resize(path.size() - end.size());
   }
-  return WithPath(url, Concat(path, route.path));
+  return WithUrlPath(url, Concat(path, route.path));
 }
 
 bool IsSameApi(const std::string& from, const std::string& to, WireRoute route) {
-  const CurlUrl a(curl_url(), curl_url_cleanup), b(curl_url(), curl_url_cleanup);
-  if (curl_url_set(a.get(), CURLUPART_URL, from.c_str(), 0) != CURLUE_OK ||
-      curl_url_set(b.get(), CURLUPART_URL, to.c_str(), 0) != CURLUE_OK ||
-      UrlPart(a.get(), CURLUPART_HOST) != UrlPart(b.get(), CURLUPART_HOST) ||
-      !PathOf(to).ends_with(route.path)) {
-    return false;
-  }
-  const std::string scheme = UrlPart(a.get(), CURLUPART_SCHEME);
-  if (scheme != UrlPart(b.get(), CURLUPART_SCHEME)) return scheme == "http";
-  return UrlPart(a.get(), CURLUPART_PORT) == UrlPart(b.get(), CURLUPART_PORT);
+  const std::optional<Url> a = ParseUrl(from), b = ParseUrl(to);
+  if (!a || !b || a->host != b->host || !PathOf(to).ends_with(route.path)) return false;
+  if (a->scheme != b->scheme) return a->scheme == "http";
+  return a->port == b->port;
 }
 
 std::string VersionHint(const std::string& url) {
@@ -84,7 +55,7 @@ std::string VersionHint(const std::string& url) {
   const bool has_version = re2::RE2::PartialMatch(path, "/v[0-9]");
   if (has_version || path.find("/deployments/") != std::string::npos) return "";  // Azure
   return Concat("; the address may lack its version: try url ",
-                WithPath(url.substr(0, url.find('?')), path + "/v1"));
+                WithUrlPath(url.substr(0, url.find('?')), path + "/v1"));
 }
 
 }  // namespace decentd::llm

@@ -2,7 +2,6 @@
 // council of `up`, because its clients fail over between them.
 #include <fcntl.h>
 #include <openssl/rand.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -17,7 +16,7 @@
 #include "node/config/key_file.h"
 #include "node/config/key_limits.h"
 #include "node/config/roster_file.h"
-#include "node/process/child_process.h"
+#include "node/process/file_lock.h"
 #include "node/text/text.h"
 #include "storage/directory_lock.h"
 #include "tools/cluster/locked_folder.h"
@@ -398,9 +397,7 @@ ExitCode RunAccess(const AccessArguments& arguments, const Context& context,
   const absl::StatusOr<NodeConfig> config = LoadNode(arguments);
   if (!config.ok()) return FailWithKeysUnchanged(config.status(), context);
   const std::string file = AccessFileOf(*config);
-  const Descriptor folder(open(RelativeTo(file, ".").c_str(), O_RDONLY | O_CLOEXEC));
-  // Some file systems have no locks.
-  while (flock(folder.get(), LOCK_EX) != 0 && errno == EINTR) continue;
+  const Descriptor lock = LockFolder(RelativeTo(file, "."));  // some file systems have no locks
   const absl::Status status = AddAccessNode(SelectedNodeFile(arguments), run);
   return status.ok() ? subcommand(run) : FailWithKeysUnchanged(status, context);
 }

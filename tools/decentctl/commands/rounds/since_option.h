@@ -15,8 +15,8 @@ inline void AddSinceOption(CLI::App* command, int64_t& unix_ms,
                            absl::TimeZone zone_of_dates = absl::LocalTimeZone()) {
   const auto read = [&unix_ms, zone_of_dates](const std::string& text) {
     absl::Time start;
-    if (const auto ms = ParseDuration(text); ms.ok()) {
-      start = absl::Now() - absl::Milliseconds(static_cast<double>(*ms));
+    if (const auto ms = ParseMilliseconds(text)) {
+      start = absl::Now() - absl::Milliseconds(*ms);
     } else if (!absl::ParseTime("%E4Y-%m-%d", text, zone_of_dates, &start, nullptr)) {
       throw CLI::ValidationError("--since",
                                  "expected a duration or a date, such as 12h, 7d or 2026-12-01");

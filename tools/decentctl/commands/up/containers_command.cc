@@ -13,6 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "node/config/files.h"
 #include "node/config/roster_words.h"
+#include "node/text/url.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/up/common_files.h"
 #include "tools/decentctl/commands/up/container_age.h"

@@ -7,6 +7,7 @@
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/stored_keys.h"
+#include "node/text/url.h"
 #include "tools/decentctl/commands/up/container_settings.h"
 
 namespace decentd::up {

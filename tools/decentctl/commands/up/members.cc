@@ -15,6 +15,7 @@
 #include "node/config/yaml_document.h"
 #include "node/text/host_port.h"
 #include "node/text/nearest_word.h"
+#include "node/text/url.h"
 #include "tools/decentctl/commands/up/usual_server.h"
 
 namespace decentd::up {
@@ -216,12 +217,6 @@ ModelRole RoleOfModels(const NodeConfig& config) {
 std::string LocalUrl(size_t model, const Site& site) {
   return Concat("http://", site.containers ? "model:8080" : site.Address(kModelPorts, model),
                 "/v1");
-}
-
-std::string AuthorityOf(const std::string& url) {
-  const size_t scheme = url.find("://");
-  if (scheme == url.npos) return "";
-  return url.substr(scheme + 3, url.find_first_of("/?#", scheme + 3) - scheme - 3);
 }
 
 std::string AdviceOnOpenRouter(std::string_view model, const Environment& environment) {

@@ -28,8 +28,6 @@ inline constexpr const char* kSharedKey = "DECENTD_API_KEY";
 
 // Of the model at this position of kLocalModels.
 std::string LocalUrl(size_t model, const Site& site);
-// "http://host:1/v1" -> "host:1"
-std::string AuthorityOf(const std::string& url);
 
 // Ends the error about an unusable VENDOR/NAME. Empty unless the user has a key of OpenRouter.
 std::string AdviceOnOpenRouter(std::string_view model, const Environment& environment);

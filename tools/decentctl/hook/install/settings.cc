@@ -13,6 +13,7 @@
 #include "node/config/files.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
+#include "node/process/child_process.h"
 #include "node/text/text.h"
 
 namespace decentd::hook {
@@ -36,12 +37,6 @@ bool StartsHook(const std::string& text) {
 
 bool IsCustomCommand(const std::string& command) {
   return StartsHook(command) && !IsInstalledCommand(command);
-}
-
-std::string ShellWord(const std::string& word) {
-  constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:";
-  if (!word.empty() && word.find_first_not_of(kPlain) == word.npos) return word;
-  return "'" + absl::StrReplaceAll(word, {{"'", R"('\'')"}}) + "'";
 }
 
 Settings GroupOf(const Installation& installation) {
@@ -108,7 +103,7 @@ std::vector<InstalledHook> HooksIn(const Settings& settings, bool (*wanted)(cons
 
 std::string ShellLineOf(const Installation& installation) {
   std::vector<std::string> words;
-  for (const std::string& word : installation.command) words.push_back(ShellWord(word));
+  for (const std::string& word : installation.command) words.push_back(QuotedForShell(word));
   return Concat(Join(words, " "), kOrBlock);
 }
 
