@@ -38,7 +38,6 @@ linked=(
   libspdlog-dev                                 # logs
   prometheus-cpp-dev                            # metrics
   libutf8proc-dev                               # widths and classes of characters on a terminal
-  libuchardet-dev                               # encodings of text files
   libzip-dev libexpat1-dev                      # Office files
   libmd4c-dev                                   # Markdown on a terminal
 )
@@ -58,7 +57,7 @@ group_arm64=("${group_tools[@]}" "${linked[@]/%/:arm64}" crossbuild-essential-ar
 group_conda=(
   cxx-compiler binutils cmake ninja pkg-config nlohmann_json cli11 libboost-headers
   libgrpc libsodium openssl rocksdb libcurl yaml-cpp spdlog prometheus-cpp libutf8proc zlib
-  uchardet libiconv libzip expat python libgomp
+  libiconv libzip expat python libgomp
 )
 group_pdf=(
   poppler-utils poppler-data  # pdftotext, and its tables for Asian fonts
@@ -84,7 +83,6 @@ group_library=(
   libspdlog1.10 libfmt9          # logs
   libprometheus-cpp-core1.0      # metrics
   libutf8proc2                   # characters on a terminal
-  libuchardet0                   # encodings of text files
   libzip4 libexpat1              # Office files
   libmd4c0                       # Markdown on a terminal
   libstdc++6 libgcc-s1 libc6

@@ -69,12 +69,12 @@ absl::StatusOr<std::string> ReadChecked(const std::string& path, size_t limit, b
 absl::StatusOr<std::string> Decoded(absl::StatusOr<std::string> bytes, const std::string& path) {
   if (!bytes.ok()) return bytes;
   absl::StatusOr<std::string> text = ToUtf8(*std::move(bytes));
-  if (!text.ok()) return InvalidArgument(path, ": ", MessageOf(text.status()));
+  if (!text.ok()) return InvalidArgument(path, " ", MessageOf(text.status()));
   return text;
 }
 
 void RemoveByteOrderMark(std::string& text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+  if (text.starts_with(kUtf8Mark)) text.erase(0, kUtf8Mark.size());
 }
 
 absl::StatusOr<std::string> SecretIn(absl::StatusOr<std::string> text, const std::string& path) {

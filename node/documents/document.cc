@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/asking/pictures.h"
-#include "node/documents/decoder.h"
 #include "node/documents/office/office.h"
 #include "node/documents/picture_damage.h"
 #include "node/text/encoding.h"
@@ -16,7 +15,7 @@
 namespace decentd {
 namespace {
 
-// Almost any bytes are valid in Windows-1252, but text has only a few kinds of control characters.
+// Text has only a few kinds of control characters.
 bool HasControlBytes(std::string_view bytes) {
   return std::ranges::any_of(bytes, [](unsigned char byte) {
     return byte < '\t' || (byte > '\r' && byte < ' ' && byte != 0x1A && byte != 0x1B);
@@ -67,12 +66,14 @@ absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
       (is_binary && !is_known && head.find("%PDF-") != head.npos)) {
     return read_pdf ? read_pdf(std::move(bytes)) : ConvertDocument(std::move(bytes));
   }
-  if (is_binary && (is_known || encoding.empty()))
-    return UnsupportedFormat(is_known ? format : kUnknownBinary);
-  absl::StatusOr<Document> text = DecodeText(std::move(bytes), encoding);
-  if (!text.ok()) return text;
-  if (text->content.empty()) return absl::NotFoundError("is empty");
-  if (LooksBinary(text->content)) return UnsupportedFormat(kUnknownBinary);
+  if (is_binary && is_known) return UnsupportedFormat(format);
+  if (is_binary && encoding.empty()) {
+    // An encoding such as UTF-16LE can help.
+    return absl::OutOfRangeError(UnsupportedFormat(kUnknownBinary).message());
+  }
+  absl::StatusOr<DecodedText> decoded = DecodeText(bytes, encoding);
+  if (!decoded.ok()) return decoded.status();
+  if (decoded->text.empty()) return absl::NotFoundError("is empty");
   static const re2::RE2 binary_name(R"((?i)\.(pdf|png|jpe?g|gif|webp|docx|xlsx|pptx)$)");
   if (std::string ending; re2::RE2::PartialMatch(std::string(name), binary_name, &ending)) {
     const bool is_page = ContainsAny(LowerCase(head), {"<html", "<!doctype html"});
@@ -80,6 +81,9 @@ absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
                                       " instead of .", ending,
                                       " data; download the file again, or correct its name"));
   }
+  Document text{"text/plain", std::move(decoded->text)};
+  if (!decoded->warning.empty())
+    text.warnings.push_back({"unreadable_characters", decoded->warning});
   return text;
 }
 

@@ -1,76 +1,210 @@
 #include "node/text/encoding.h"
 
+#include <dlfcn.h>
+#include <iconv.h>
+#include <sys/auxv.h>
+
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdint>
-#include <string_view>
+#include <cstdlib>
+#include <map>
+#include <optional>
+#include <utility>
 
+#include "absl/strings/ascii.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
-// Each mark has the size of one code unit. The mark of UTF-16LE is a prefix of the first one.
-constexpr std::array<std::string_view, 4> kByteOrderMarks{
-    {{"\xFF\xFE\0\0", 4}, {"\0\0\xFE\xFF", 4}, "\xFF\xFE", "\xFE\xFF"}};
-constexpr uint32_t kNoCharacter = 0x110000;
+constexpr std::string_view kUtf8Name = "UTF-8";
 
-uint32_t TakeCodeUnit(std::string_view& rest, std::string_view mark) {
-  const size_t size = mark.size();
-  if (rest.size() < size) return kNoCharacter;
-  const bool little_endian = mark.front() == '\xFF';
-  uint32_t unit = 0;
-  for (size_t i = 0; i < size; ++i) {
-    unit = unit << 8 | static_cast<uint8_t>(rest[little_endian ? size - 1 - i : i]);
+struct ByteOrderMark {
+  std::string_view bytes, encoding;
+};
+
+// Empty without a mark.
+ByteOrderMark MarkOf(std::string_view bytes) {
+  // The mark of UTF-16LE is a prefix of the first one.
+  constexpr std::array<ByteOrderMark, 5> kMarks{{{{"\xFF\xFE\0\0", 4}, "UTF-32LE"},
+                                                 {{"\0\0\xFE\xFF", 4}, "UTF-32BE"},
+                                                 {"\xFF\xFE", "UTF-16LE"},
+                                                 {"\xFE\xFF", "UTF-16BE"},
+                                                 {kUtf8Mark, kUtf8Name}}};
+  for (const ByteOrderMark& mark : kMarks) {
+    if (bytes.starts_with(mark.bytes)) return mark;
   }
-  rest.remove_prefix(size);
-  return unit;
+  return {};
 }
 
-uint32_t TakeCharacter(std::string_view& rest, std::string_view mark) {
-  const uint32_t high = TakeCodeUnit(rest, mark);
-  if (high < 0xD800 || high > 0xDFFF) return high;
-  const uint32_t low = TakeCodeUnit(rest, mark);
-  if (high > 0xDBFF || low < 0xDC00 || low > 0xDFFF) return kNoCharacter;
-  return 0x10000 + ((high - 0xD800) << 10) + (low - 0xDC00);
+// The text up to the first byte that the encoding does not allow.
+struct Conversion {
+  std::string text{};
+  bool is_whole = true;
+};
+
+// No value if iconv lacks the encoding.
+std::optional<Conversion> Iconv(std::string_view bytes, std::string_view encoding) {
+  iconv_t converter = iconv_open("UTF-8", std::string(encoding).c_str());
+  if (reinterpret_cast<intptr_t>(converter) == -1) return std::nullopt;
+  Conversion out;
+  char* in = const_cast<char*>(bytes.data());
+  size_t left = bytes.size();
+  // The last call has no input. It releases a letter that waits for its accent.
+  for (bool last = false; !last && out.is_whole;) {
+    last = left == 0;
+    std::array<char, 1 << 15> block;
+    char* end = block.data();
+    size_t room = block.size();
+    out.is_whole =
+        iconv(converter, last ? nullptr : &in, &left, &end, &room) != SIZE_MAX || errno == E2BIG;
+    out.text.append(block.data(), end);
+  }
+  iconv_close(converter);
+  return out;
 }
 
-void AppendAsUtf8(uint32_t code, std::string& text) {
-  constexpr std::array<uint32_t, 4> kFirstByte{0, 0xC0, 0xE0, 0xF0};
-  size_t more = 0;
-  for (const uint32_t smallest : {0x80, 0x800, 0x10000}) more += code >= smallest ? 1 : 0;
-  text += static_cast<char>(kFirstByte[more] | code >> (6 * more));
-  while (more-- > 0) text += static_cast<char>(0x80 | (code >> (6 * more) & 0x3F));
+// The archive has its own C library, with the tables of iconv beside it. The library reads the
+// variable once. Child processes use the system's library, so they must not inherit the variable.
+[[gnu::constructor]] void UseTablesOfArchive() {
+  Dl_info library{};
+  if (getauxval(AT_BASE) != 0 || std::getenv("GCONV_PATH") != nullptr) return;
+  if (dladdr(dlsym(RTLD_DEFAULT, "iconv_open"), &library) == 0) return;
+  const std::string path = library.dli_fname;
+  setenv("GCONV_PATH", Concat(path.substr(0, path.rfind('/')), "/gconv").c_str(), 1);
+  Iconv("", "ASCII");
+  unsetenv("GCONV_PATH");
+}
+
+// "UTF_16-LE" -> "utf16le"
+std::string BareName(std::string_view encoding) {
+  std::string name = LowerCase(encoding);
+  std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
+  return name;
+}
+
+// Empty if the encoding is unknown.
+std::string NameForIconv(std::string_view encoding) {
+  // The Shift JIS of iconv lacks the backslash, and its other names lack the signs of Windows.
+  static const std::map<std::string, std::string_view> kAliases = {
+      {"shiftjis", "cp932"},     {"sjis", "cp932"},   {"gb2312", "gbk"},     {"euckr", "cp949"},
+      {"macroman", "macintosh"}, {"utf8", kUtf8Name}, {"utf8sig", kUtf8Name}};
+  const std::string bare = BareName(encoding);
+  if (kAliases.contains(bare)) return std::string(kAliases.at(bare));
+  // iconv takes the locale for an empty name, and loses characters with a suffix such as //IGNORE.
+  const auto is_plain = [](char c) { return absl::ascii_isalnum(c) || c == '.' || c == ':'; };
+  if (bare.empty() || !std::ranges::all_of(bare, is_plain)) return "";
+  if (Iconv("", encoding)) return std::string(encoding);
+  return Iconv("", bare) ? bare : "";
+}
+
+size_t ValidUtf8Bytes(std::string_view bytes) {
+  size_t size = 0;
+  while (const size_t length = Utf8CharacterLength(bytes.substr(size))) size += length;
+  return size;
+}
+
+// The number of the line in which the text ends. Old spreadsheets end lines with a single CR.
+size_t LastLineOf(std::string_view text) {
+  size_t line = 1;
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\r' || (text[i] == '\n' && (i == 0 || text[i - 1] != '\r'))) ++line;
+  }
+  return line;
+}
+
+// The messages of all errors end with the remedy, so that a command can add its option.
+absl::StatusOr<std::string> Convert(std::string_view bytes, std::string_view encoding,
+                                    bool has_mark) {
+  std::optional<Conversion> read =
+      encoding == kUtf8Name ? Conversion{std::string(bytes)} : Iconv(bytes, encoding);
+  if (!read) return InvalidArgument("needs iconv's table for ", encoding, ", which is missing");
+  // iconv also accepts values above U+10FFFF.
+  const size_t valid = ValidUtf8Bytes(read->text);
+  if (read->is_whole && valid == read->text.size()) return std::move(read->text);
+  read->text.resize(valid);
+  const std::string problem = Concat("is not ", encoding, " in line ", LastLineOf(read->text));
+  if (has_mark) {
+    return absl::DataLossError(problem +
+                               ", despite its byte order mark. Get it again, or save it as UTF-8");
+  }
+  return absl::OutOfRangeError(problem + ". Save it as UTF-8 (in Excel: \"CSV UTF-8\")");
+}
+
+// Random bytes are valid in many encodings, but a tenth of them are control characters.
+bool HasManyControls(std::string_view text) {
+  const auto controls = std::ranges::count_if(text, [](unsigned char byte) {
+    return byte != 0 && byte < ' ' && !absl::ascii_isspace(byte) && byte != 0x1A && byte != 0x1B;
+  });
+  return controls > 2 + std::ssize(text) / 50;
+}
+
+absl::Status BinaryDataError() {
+  return absl::OutOfRangeError(
+      Concat("has an unsupported format (", kUnknownBinary, "). Save it as text in UTF-8"));
 }
 
 }  // namespace
 
-absl::StatusOr<std::string> ToUtf8(std::string bytes) {
-  for (const std::string_view mark : kByteOrderMarks) {
-    if (!bytes.starts_with(mark)) continue;
-    std::string text;
-    text.reserve(bytes.size());
-    for (std::string_view rest = std::string_view(bytes).substr(mark.size()); !rest.empty();) {
-      const size_t position = bytes.size() - rest.size() + 1;
-      const uint32_t code = TakeCharacter(rest, mark);
-      if (code >= kNoCharacter) {
-        return InvalidArgument("invalid UTF-", 8 * mark.size(), " at byte ", position,
-                               "; save the file as UTF-8");
-      }
-      AppendAsUtf8(code, text);
-    }
-    return text;
+absl::StatusOr<DecodedText> DecodeText(std::string_view bytes, std::string_view encoding) {
+  if (absl::Status known = CheckEncodingName(encoding); !known.ok()) return known;
+  const std::string named = NameForIconv(encoding);
+  const auto [mark, marked] = MarkOf(bytes);
+  bytes.remove_prefix(mark.size());
+  std::string_view used = mark.empty() ? std::string_view(named) : marked;
+  if (used.empty()) used = kUtf8Name;
+  if (used == kUtf8Name && LooksBinary(bytes)) return BinaryDataError();
+  if (const std::string bare = BareName(used); bare == "utf16" || bare == "utf32") {
+    return absl::OutOfRangeError(
+        Concat("has no byte order mark, which ", used, " needs. Save it as UTF-8"));
   }
-  return bytes;
+  DecodedText decoded;
+  if (used == kUtf8Name && named == kUtf8Name && !IsValidUtf8(bytes)) {
+    decoded = {WithReplacementCharacters(bytes),
+               Concat("has damaged characters, first in line ",
+                      LastLineOf(bytes.substr(0, ValidUtf8Bytes(bytes))), "; they become \uFFFD")};
+  } else {
+    absl::StatusOr<std::string> text = Convert(bytes, used, !mark.empty());
+    if (!text.ok()) return text.status();
+    decoded.text = *std::move(text);
+  }
+  if (LooksBinary(decoded.text) || (decoded.text != bytes && HasManyControls(decoded.text))) {
+    return BinaryDataError();
+  }
+  return decoded;
 }
 
-std::string FromWindows1252(std::string_view bytes) {
-  constexpr std::u16string_view kFrom128 = u"€?‚ƒ„…†‡ˆ‰Š‹Œ?Ž??‘’“”•–—˜™š›œ?žŸ";
+absl::Status CheckEncodingName(std::string_view encoding) {
+  if (encoding.empty() || !NameForIconv(encoding).empty()) return absl::OkStatus();
+  return InvalidArgument("unknown encoding '", OneLine(encoding, 80),
+                         "'; expected a name from 'iconv -l' without a suffix, such as gbk");
+}
+
+absl::StatusOr<std::string> ToUtf8(std::string bytes) {
+  if (!HasWideMark(bytes)) return bytes;
+  const auto [mark, encoding] = MarkOf(bytes);
+  return Convert(std::string_view(bytes).substr(mark.size()), encoding, /*has_mark=*/true);
+}
+
+std::string WithReplacementCharacters(std::string_view bytes) {
   std::string text;
-  for (const unsigned char byte : bytes) {
-    AppendAsUtf8(byte >= 128 && byte < 160 ? kFrom128[byte - 128] : byte, text);
+  while (true) {
+    const size_t valid = ValidUtf8Bytes(bytes);
+    text += bytes.substr(0, valid);
+    if (valid == bytes.size()) return text;
+    if (!text.ends_with("\uFFFD")) text += "\uFFFD";
+    bytes.remove_prefix(valid + 1);
   }
-  return text;
+}
+
+bool HasWideMark(std::string_view bytes) {
+  return !MarkOf(bytes).bytes.empty() && !bytes.starts_with(kUtf8Mark);
+}
+
+bool IsUtf8Text(std::string_view bytes) {
+  return IsValidUtf8(bytes) && !LooksBinary(bytes) && !ContainsAny(bytes, {"\x1B$"});
 }
 
 bool LooksBinary(std::string_view bytes) {

@@ -17,7 +17,7 @@ class Documents(ChatTest):
     def test_each_kind_reaches_the_models_also_in_a_later_turn(self):
         page = self.chat()
         text = "Grüße aus Köln"
-        encodings = ["utf-8-sig", "utf-16", "utf-32", "cp1252"]
+        encodings = ["utf-8-sig", "utf-16", "utf-32"]
         attach(
             page,
             ("lease.pdf", pdf_files.pdf(["The rent is 900.", "", "Pets are allowed."])),

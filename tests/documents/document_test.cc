@@ -16,14 +16,9 @@ std::string TextOrCode(const std::string& bytes) {
   return document.ok() ? document->content : DocumentErrorCode(document.status());
 }
 
-TEST(Document, GuessesOnlyWesternText) {
-  EXPECT_EQ(TextOrCode("\x84Gr\xF6\xDF"
-                       "e\x93 \x80\r\n"),
-            "„Größe“ €\r\n");
-  EXPECT_EQ(TextOrCode("caf\xE9\n日本語\n"), "café\n日本語\n");
-  EXPECT_EQ(TextOrCode("\xCF\xF0\xE8\xE2\xE5\xF2, \xEC\xE8\xF0"), "file_unsupported");  // CP1251
-  EXPECT_EQ(TextOrCode("\x82\xB1\x82\xF1\x82\xC9\x82\xBF\x82\xCD"),
-            "file_unsupported");  // Shift JIS
+TEST(Document, ATextNeedsUtf8OrAByteOrderMark) {
+  EXPECT_EQ(TextOrCode("\uFEFFcafé\r\n"), "café\r\n");
+  EXPECT_EQ(TextOrCode("caf\xE9\n日本語\n"), "file_unsupported");
   EXPECT_EQ(TextOrCode("\xFF\xFE"
                        "a"),
             "file_damaged");
@@ -74,7 +69,7 @@ TEST(Document, AnyTextIsValidAndStaysInItsFence) {
     for (size_t left = 1 + random() % 12; left > 0; --left) {
       bytes += pieces[random() % std::size(pieces)];
     }
-    const absl::StatusOr<Document> document = ReadDocument(bytes);
+    const absl::StatusOr<Document> document = ReadDocument(bytes, "", {}, "utf-8");
     if (!document.ok()) continue;
     ++accepted;
     EXPECT_EQ(document->content == bytes, document->warnings.empty());

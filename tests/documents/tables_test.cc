@@ -4,7 +4,6 @@
 #include <random>
 
 #include "node/documents/csv.h"
-#include "node/documents/decoder.h"
 #include "node/documents/office/column_type.h"
 #include "node/documents/office/number_format.h"
 #include "node/documents/office/office.h"
@@ -113,26 +112,6 @@ TEST(ColumnType, OneDoubtfulCellKeepsAllAsText) {
     EXPECT_EQ(type.CellOf(cells[0]).type == office::SheetCell::Type::kNumber, expected)
         << cells.back();
   }
-}
-
-TEST(Decoder, ALostByteLeavesTheOtherLinesUnchanged) {
-  std::mt19937 random(3);
-  const std::string others = "\nGrüße, 日本語, да 😀\n";
-  for (int i = 0; i < 500; ++i) {
-    std::string line = Mixture(random, {"a", " ", "ü", "日", "д", "😀"}, 6);
-    line.erase(random() % line.size(), 1);
-    const auto text = DecodeText(line + others);
-    ASSERT_TRUE(text.ok()) << text.status();
-    EXPECT_TRUE(text->content.ends_with(others));
-    EXPECT_EQ(text->warnings.empty(), IsValidUtf8(line));
-  }
-}
-
-TEST(Decoder, WindowsDiffersFromDosAndFromChanceUtf8) {
-  for (const char* dos : {"H\x84rte", "gr\x81n", "K\x94ln", "caf\x82"}) {
-    EXPECT_TRUE(absl::IsOutOfRange(DecodeText(dos).status())) << dos;
-  }
-  EXPECT_EQ(DecodeText("\x84K\xF6ln\nist gro\xDF\x93").value().content, "„Köln\nist groß“");
 }
 
 nlohmann::json SchemaOf(const std::string& answer) {

@@ -30,7 +30,14 @@ def read_rows(path: Path) -> dict[int, list[str]]:
     with the most workers' names. A title or a line `sep=;` can precede it."""
     data = path.read_bytes()
     is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    lines = re.split(r"\r\n?|\n", data.decode("utf-16" if is_utf16 else "utf-8-sig", "replace"))
+    try:
+        lines = re.split(r"\r\n?|\n", data.decode("utf-16" if is_utf16 else "utf-8-sig"))
+    except UnicodeDecodeError as error:
+        before = error.object[: error.start].decode(error.encoding)
+        line = len(re.split(r"\r\n?|\n", before))
+        raise Failure(
+            f'{path}:{line} is not UTF-8. Save it as UTF-8 (in Excel: "CSV UTF-8")'
+        ) from error
 
     def names_in(place: tuple[int, str]) -> int:
         start, separator = place

@@ -55,7 +55,7 @@ class PipedInput(SharedCluster):
         self.assertTrue(any("the ticket" in prompt for prompt in prompts))
 
     def test_input_that_is_empty_or_no_text_is_refused(self):
-        causes = {"": "empty", "a\nb\xe9\n": "line 2"}
+        causes = {"": "empty", "a\nb\xe9\n": "input:2"}
         causes |= {text.encode("utf-16-le").decode(): "UTF-16" for text in ("Why?", "Почему?")}
         for text, cause in causes.items():
             with self.subTest(text):

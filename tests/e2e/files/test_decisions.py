@@ -34,7 +34,7 @@ def read(path):
     if path.suffix == ".xlsx":
         header, *rows = first_sheet(path).values
     else:
-        with path.open(newline="") as file:
+        with path.open(newline="", encoding="utf-8-sig") as file:
             header, *rows = ([cell or None for cell in row] for row in csv.reader(file))
     return [dict(zip(header, row, strict=True)) for row in rows]
 
@@ -506,12 +506,33 @@ class Decisions(unittest.TestCase):
         self.batch()
         self.decide("1.1")
         text = self.out.read_text().replace('"0042"', '"42"').replace('","', '";"')
-        self.out.write_text(text.replace("2024-02-01", "2/1/24"), encoding="cp1252")
+        self.out.write_text(text.replace("2024-02-01", "2/1/24"), encoding="utf-8-sig")
         self.batch()
         self.assertEqual(self.column("final"), ["1.10", "bug", "bug"])
         with self.editing() as rows:
             rows[1] |= {"id": "7", "decision": "1.10"}
         self.check_refused("3, 4")
+
+    def test_an_output_in_another_encoding_stops_the_run_and_keeps_its_decisions(self):
+        self.use(".csv", ".csv")
+        self.file.write_text("text,city\nRow 0,Köln\n", encoding="cp1252")
+        self.form += ["--encoding", "cp1252"]
+        self.batch()
+        self.assertTrue(self.out.read_text().startswith("\ufeff"))
+        self.decide("1.10")
+        edited = self.out.read_text()
+        self.out.write_text(edited, encoding="cp1252")
+        self.file.write_text("text,city\nRow 0,Köln\nRow 2,Bonn\n", encoding="cp1252")
+        self.models.requests.clear()
+        for self.state in "other", "shared":
+            self.batch(expect=CONFIGURATION)
+            self.assertIn("out.csv:2", self.done.stderr)
+            self.assertNotIn("--encoding", self.done.stderr)
+        self.assertEqual((self.out.read_text("cp1252"), self.models.requests), (edited, []))
+        self.out.write_text(edited)
+        self.batch()
+        self.assertEqual(self.column("final"), ["1.10", "bug"])
+        self.assertEqual(self.column("city"), ["Köln", "Bonn"])
 
     def test_the_rounding_of_a_spreadsheet_is_no_edit(self):
         self.use(".xlsx", ".xlsx")

@@ -182,10 +182,10 @@ class Documents(SharedCluster):
         self.assertEqual([part["type"] for part in parts], ["text", "image_url", "text"])
 
     def test_a_single_text_or_picture_stands_alone(self):
-        for encoding in "utf-8", "utf-8-sig", "utf-16", "utf-32", "cp1252":
+        for encoding in "utf-8", "utf-8-sig", "utf-16", "utf-32":
             done = self.ask("--file", self.file("a.txt", "5 € für %PDF-\r\n".encode(encoding)))
             self.assertEqual(self.models.last_question["messages"][-1], user("5 € für %PDF-"))
-            self.assertEqual(bool(done.stderr), encoding == "cp1252")
+            self.assertEqual(done.stderr, "")
         self.ask("Why?", "--image", self.file("a.txt", GIF))
         as_image = self.models.last_question["messages"]
         self.ask("Why?", "--file", self.file("a.txt", GIF))
@@ -203,14 +203,6 @@ class Documents(SharedCluster):
                 status, _, reply = self.cluster.chat(user([part_for(Chat, content)]))
                 self.assertEqual((status, error_code(reply)), (400, code))
         self.assertEqual(self.models.requests, [])
-
-    def test_an_uncertain_encoding_can_be_named(self):
-        file = self.file("a.txt", "Счёт".encode("cp1251"))
-        self.assertRegex(self.ask("--file", file, expect=USAGE).stderr, "Счёт.*--encoding")
-        self.ask("--file", file, "--encoding", "cp1251")
-        self.assertEqual(self.models.last_question["messages"][-1], user("Счёт"))
-        file = self.file("b.txt", "Köln".encode("cp1252"))
-        self.assertRegex(self.ask("--file", file).stderr, "Köln.*--encoding")
 
     def test_a_failed_download_is_an_error(self):
         for name, content in ("a.pdf", b"<!DOCTYPE html><p>Log in"), ("a.gif", GIF[:-4]):

@@ -177,13 +177,6 @@ class OfficeFiles(SharedCluster):
         lines = ['[Sheet "A"]', "1 | 10^3 | m3 | 4[struck out: 3] | 43 |", "2 | -5.0 | -5 | (5) |"]
         self.check(content, lines, ["unread_content"])
 
-    def test_signs_and_names_of_western_windows_need_no_option(self):
-        signs = "£££", "•••• 1234", "in £m", "Škoda\nCitroën", "ideeën, één, vóór, België"
-        like_utf8 = "“CAFÉ”", "NESTLÉ®\nit’s", "“Un thé\nou un café…”"
-        for text in signs + like_utf8:
-            with self.subTest(text):
-                self.check(text.encode("cp1252"), text.split("\n"), ["guessed_encoding"])
-
     def test_an_office_file_has_limits(self):
         plain = docx(paragraph("text"))
         (other := self.cluster.directory / "other").write_text("outside")

@@ -157,7 +157,7 @@ class QuestionFiles(unittest.TestCase):
             writer = csv.writer(text, delimiter=separator, lineterminator=end)
             writer.writerows([["Questions"], [], ["", " Question", "ANSWER", ""], ["", "", ""]])
             writer.writerows([i, cell, cell] for i, cell in enumerate(cells))
-            rows = self.check(text.getvalue(), encoding=encoding)
+            rows = self.check(text.getvalue(), "--encoding", encoding, encoding=encoding)
             self.assertEqual([(r["prompt"], r["expected"]) for r in rows], [(c, c) for c in cells])
 
     def test_each_bad_row_is_named(self):

@@ -16,22 +16,6 @@ from programs import decentctl
 
 PROMPT = ["--prompt", "{text}"]
 LABELS = [*PROMPT, "--labels", "billing,bug,other"]
-# Model-written.
-TICKETS = {
-    "gbk": "我的发票金额不对|应用程序无法启动|请问如何退款|送货太慢了，我很不满意",
-    "big5": "我的發票金額不對|應用程式無法啟動|請問如何退款|送貨太慢了，我很不滿意",
-    "cp932": "請求書が間違っています|アプリが起動しません|返金してください①|表示が遅いです",
-    "iso-2022-jp": "請求書が間違っています|アプリが起動しません",
-    "iso-2022-kr": "청구서가 틀렸습니다|환불해 주세요",
-    "cp1251": "Счёт выставлен неверно|Приложение не запускается|Верните деньги|Доставка опоздала",
-    "cp1253": "Ο λογαριασμός είναι λάθος|Η εφαρμογή δεν ξεκινά|Άργησε η παράδοση",
-    "cp874": "ใบแจ้งหนี้ไม่ถูกต้อง|แอปเปิดไม่ได้|ขอเงินคืน|ส่งของช้ามาก",
-    "cp1250": "Faktura jest błędna|Aplikacja się nie włącza|Proszę o zwrot pieniędzy",
-    "cp1254": "Fatura yanlış|Uygulama açılmıyor|Paramı geri istiyorum",
-    "cp1252": "La factura está mal|¿Qué pasó?|it’s £5",
-    "mac_roman": "Grüße aus Köln|Die Größe ist falsch",
-    "utf-16-le": "Grüße aus Köln|Die Größe ist falsch",
-}
 
 
 class FreeSpeakers(Labellers):
@@ -69,36 +53,6 @@ class Spreadsheets(unittest.TestCase):
         command = "evaluate", self.file, "--check", "--json", "--grader", "echo true"
         self.done = decentctl(*command, *(options or PROMPT), expect=expect)
         return [row["prompt"] for row in json.loads(self.done.stdout or "[]")]
-
-    def test_an_encoding_is_right_or_asked_for(self):
-        for encoding, texts in TICKETS.items():
-            for count in 1, 30:
-                with self.subTest(encoding=encoding, count=count):
-                    cells = [
-                        f"{i} {text}" for i, text in enumerate((texts.split("|") * 30)[:count])
-                    ]
-                    content = "\r\n".join(["text", *cells]).encode(encoding)
-                    prompts = self.check(content, expect=None)
-                    if self.done.returncode != 0:
-                        self.assertTrue(count == 1 or "Köln" in texts, self.done.stderr)
-                        self.assertIn("--encoding", self.done.stderr)
-                        prompts = self.check(content, *PROMPT, "--encoding", encoding)
-                    self.assertEqual(prompts, cells)
-        for name in "utf-8", "klingon":
-            self.check(b"text\n" + b"\xcf" * 30, *PROMPT, "--encoding", name, expect=CONFIGURATION)
-
-    def test_a_few_words_are_western_only_without_a_better_reading(self):
-        for text in "Það er gott veður í dag", "½cup", "Pokémon naïve jalapeño", "Škoda Citroën":
-            self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
-            self.assertRegex(self.done.stderr, f"{text}.*--encoding")
-        others = {"Petrović": 1250, "Győr": 1250, "Rīga": 1257, "Muğla": 1254, "是": 936}
-        for text, page in others.items():
-            self.check(f"text\n{text}".encode(f"cp{page}"), expect=CONFIGURATION)
-            self.assertRegex(self.done.stderr, f"{text}.*--encoding")
-
-    def test_a_reading_that_no_language_spells_is_no_rival(self):
-        for text in "bibliothèque", "memòria", "referència", "lêer", "svæði", "për një ditë":
-            self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
 
     def test_a_cell_of_several_lines_in_an_export_gets_no_advice(self):
         for start in "id,text\n1,", "text\n":
@@ -200,11 +154,11 @@ class Spreadsheets(unittest.TestCase):
     def test_csv_for_excel_with_votes_and_a_reason(self):
         self.file.write_bytes("text;city\r\nRow 1;Köln\r\n".encode("cp1252"))
         self.models.reply = lambda node, row: ["bug", "billing"][node % 2]
-        self.batch(*LABELS, "--excel", "--details", ending=".csv")
+        self.batch(*LABELS, "--excel", "--details", "--encoding=cp1252", ending=".csv")
         (row,) = csv.DictReader(self.out.read_text().splitlines(), delimiter=";")
         self.assertEqual((row["\ufefftext"], row["city"]), ("Row 1", "Köln"))
         self.assertTrue(row["reason"])
-        self.batch(*LABELS, "--details")
+        self.batch(*LABELS, "--details", "--encoding=cp1252")
         votes = {node.name: self.models.reply(i, 1) for i, node in enumerate(self.cluster.nodes)}
         self.assertEqual(self.rows()[0]["votes"], votes)
 

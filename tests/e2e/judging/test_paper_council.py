@@ -23,7 +23,7 @@ council, display, experiments, faulty_worker, scores = map(
 )
 scores_without_nodes = runpy.run_path(str(PAPER / "seeds"))["scores_of"]
 
-ENCODINGS = "utf-8", "utf-8-sig", "utf-16", "cp1252"
+ENCODINGS = "utf-8", "utf-8-sig", "utf-16"
 WAITS_WITH_A_COUNCIL = """
 import pathlib, signal, sys, council
 council.exit_on_signals()
@@ -131,6 +131,8 @@ class Scores(unittest.TestCase):
             file.write_text(text, encoding=encoding, newline="\r\n")
             with self.subTest(title=title, separator=separator, encoding=encoding):
                 self.assertEqual(scores.read_totals(file), scores.read_totals(scores.PAPER_TABLE))
+        file.write_text(f"Größe\n{valid}", encoding="cp1252")
+        self.assertRaisesRegex(scores.Failure, "scores.csv:1 ", scores.read_totals, file)
 
     def test_an_error_names_the_row_of_the_spreadsheet(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "scores.csv"

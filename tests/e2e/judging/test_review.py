@@ -290,10 +290,12 @@ class Review(ReviewCase):
         self.assertEqual(
             {one["file"]: one["reason"] for one in result["skipped_files"]},
             {".env": "secret", "moved": "maybe_secret", "a.png": "binary"}
-            | {"package-lock.json": "generated", "api.js": "generated"},
+            | {"package-lock.json": "generated", "api.js": "generated"}
+            | {"src/доступ 1.py": "partly_read"},
         )
         [one] = result["findings"]
-        self.assertEqual((one["file"], one["line"], one["quote"]), ("src/доступ 1.py", 2, "cé"))
+        self.assertEqual((one["file"], one["line"]), ("src/доступ 1.py", 2))
+        self.assertEqual(one["quote"], "c\ufffd")
         self.assertIn("Use cents.", self.models.prompts[0])
         self.assertNotIn("PRIVATE", self.models.prompts[0])
 

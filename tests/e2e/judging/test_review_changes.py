@@ -521,13 +521,17 @@ class Changes(ReviewCase):
         self.assertEqual(self.models.requests, [])
 
     def test_each_side_of_a_file_has_its_encoding(self):
-        russian = "# Эта функция возвращает список всех пользователей нашего магазина\n"
-        chinese = "# 这个函数返回我们商店的所有用户的列表，并且按照名字进行排序。\n"
-        old = {"ru.py": russian.encode("cp1251") * 9, "zh.py": chinese.encode("gbk") * 9}
+        comment = "# 返回所有用户\n"
+        old = dict.fromkeys(["converted.py", "longer.py", "plain.py"], comment.encode("gbk"))
         self.write(old, "first")
-        self.write({"ru.py": russian, "zh.py": old["zh.py"] + "名 = 1\n".encode("gbk")})
-        self.assert_gate(set())
-        for line in f"-| {russian}", f"+| {russian}", "+| 名 = 1":
+        self.write({"converted.py": comment, "plain.py": old["plain.py"] + b"a = 1\n"})
+        self.assert_gate(set())  # all added lines are UTF-8
+        self.write({"longer.py": old["longer.py"] + "名 = 1\n".encode("gbk")})
+        result = self.review("--fail-on=major", expect=INCOMPLETE)
+        self.assertEqual(skipped(result), {"longer.py": "partly_read"})
+        self.assertIn("+| \ufffd = 1", self.models.prompts[0])
+        self.assert_gate(set(), "--encoding=gbk")
+        for line in f"-| {comment}", f"+| {comment}", "+| 名 = 1":
             self.assertIn(line, self.models.prompts[0])
         self.write({}, "second")
         self.write({"short.py": "дом".encode("koi8-r"), "new.py": "größe"})

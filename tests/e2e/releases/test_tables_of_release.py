@@ -23,7 +23,7 @@ class TablesOfRelease(unittest.TestCase):
         rows = [{"id": i, "text": f"Row {i % 8}", "status": status} for i in ids]
         save(self.home.path / name, rows)
         totals = self.home.json(*BATCH, name, "--sample", 5)
-        with (self.home.path / "out.csv").open(newline="") as file:
+        with (self.home.path / "out.csv").open(newline="", encoding="utf-8-sig") as file:
             return list(csv.DictReader(file)), totals["decisions"]
 
     def test_a_new_model_and_a_new_export_change_nothing(self):
@@ -46,6 +46,33 @@ class TablesOfRelease(unittest.TestCase):
         returned, check = self.batch(range(21), "open")
         self.assertEqual(returned, [row | {"final": row["decision"] or "bug"} for row in rows])
         self.assertEqual((check["without_row"], models.requests), (0, []))
+
+    def test_a_table_whose_encoding_was_guessed_continues_with_its_name(self):
+        home = Home(self, NEWEST.program("decentctl"), Labellers)
+        models = home.servers[0]
+        home.up(*(f"fake-{i}@{models.url_of(i)}" for i in range(3)), "--no-test")
+        (home.path / "labels.csv").write_text("label\nbug\nÄrger\n")
+        tables = {
+            "windows-1252": "Grüße aus Köln".encode("cp1252"),
+            "cp932": ("請求書が間違っています。アプリが起動しません。" * 12).encode("cp932"),
+            "utf-8": "請求書が間違っています".encode()[:-1],
+        }
+        options = "--prompt", "{text}", "--labels-file", "labels.csv", "--decisions"
+        for encoding, text in tables.items():
+            with self.subTest(encoding):
+                home.decentctl = NEWEST.program("decentctl")
+                (home.path / encoding).write_bytes(b"text\r\nRow 1 " + text + b"\r\n")
+                out = home.path / f"{encoding}.csv"
+                command = "batch", encoding, *options, "--out", out
+                home.run(*command)
+                (row,) = csv.DictReader(out.read_text("utf-8-sig").splitlines())
+                save(out, [row | {"decision": "Ärger"}])
+                home.decentctl = program("decentctl")
+                models.requests.clear()
+                home.run(*command, "--encoding", encoding)
+                (after,) = csv.DictReader(out.read_text("utf-8-sig").splitlines())
+                self.assertEqual(after, row | {"decision": "Ärger", "final": "Ärger"})
+                self.assertEqual(models.requests, [])
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@
 #include "node/asking/pictures.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/text/encoding.h"
 #include "tools/decentctl/asking/question_files.h"
 #include "tools/decentctl/asking/question_input.h"
 #include "tools/decentctl/asking/tool_list.h"
@@ -16,9 +17,8 @@ namespace {
 absl::StatusOr<ToolOffer> Tools(const Context& context, const AskOptions& options) {
   const std::string& file = options.tools;
   absl::StatusOr<std::string> text = options.tools_json.empty() ? "[]" : options.tools_json;
-  if (!file.empty()) text = ReadTextFile(file);
+  if (!file.empty()) text = ReadDefinitions(file, options.encoding);
   if (!text.ok()) return text.status();
-  if (absl::Status valid = CheckIsText(file, *text); !valid.ok()) return valid;
   absl::StatusOr<ToolList> list = ReadToolList(*text);
   if (!list.ok()) {
     return absl::InvalidArgumentError(
@@ -32,10 +32,21 @@ absl::StatusOr<ToolOffer> Tools(const Context& context, const AskOptions& option
   return std::move(list->offer);
 }
 
-// `judge` prints the winning file, which can be a patch, so it keeps the exact bytes.
+// `judge` prints the winning file, which can be a patch, so UTF-8 keeps its exact bytes.
+absl::StatusOr<std::string> ReadCandidateFile(const Context& context, const AskOptions& options,
+                                              const std::string& path) {
+  absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxConfigBytes);
+  if (!bytes.ok()) return bytes;
+  const EncodingOption encoding =
+      options.files.empty() ? options.encoding : EncodingOfFurtherText(*bytes, options.encoding);
+  absl::StatusOr<std::string> text = DecodeUserText(context, path, *bytes, encoding);
+  if (text.ok() && bytes->starts_with(kUtf8Mark)) text->insert(0, kUtf8Mark);
+  return text;
+}
+
 absl::StatusOr<std::string> ReadAnswerFile(const Context& context, const AskOptions& options,
                                            const std::string& path) {
-  if (!options.checks) return ReadExactText(path);
+  if (!options.checks) return ReadCandidateFile(context, options, path);
   absl::StatusOr<Document> file = ReadUserFile(context, path, options.encoding);
   if (!file.ok()) return file.status();
   if (!file->is_picture()) return std::move(file->content);
@@ -48,7 +59,6 @@ absl::StatusOr<std::vector<Answer>> Candidates(const Context& context, const Ask
   for (const std::string& file : options.answer_files) {
     absl::StatusOr<std::string> text = ReadAnswerFile(context, options, file);
     if (!text.ok()) return text.status();
-    if (absl::Status valid = CheckIsText(file, *text); !valid.ok()) return valid;
     texts.push_back(*std::move(text));
   }
   std::vector<Answer> candidates;

@@ -12,13 +12,14 @@
 #include "node/core/message.h"
 #include "node/proof/tool_policy.h"
 #include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/base/user_text.h"
 
 namespace decentd {
 
 struct AskOptions : OnlineOptions {
   std::string question, system, tools;
   std::vector<std::string> files{};
-  std::string encoding{};  // of `files`
+  EncodingOption encoding{};
   bool read_stdin = false;
   std::string timeout = "30m";
   std::optional<uint32_t> max_tokens;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "node/config/files.h"
-#include "node/documents/decoder.h"
 #include "node/documents/document.h"
 #include "node/documents/encoded_pictures.h"
 #include "node/text/text.h"
@@ -23,32 +22,25 @@ std::string NameForModels(const std::filesystem::path& path, const std::vector<s
 }
 
 absl::StatusOr<Document> ReadAttachedFile(const Context& context, const std::string& path,
-                                          const std::string& encoding, LineNumbers numbers) {
+                                          const EncodingOption& encoding, LineNumbers numbers) {
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
   if (!bytes.ok()) return bytes.status();
-  absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding);
-  if (!file.ok()) {
-    return InvalidArgument(path, " ", file.status().message(),
-                           absl::IsOutOfRange(file.status()) ? kAdviseEncoding : "");
-  }
+  absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding.value_or(""));
+  if (!file.ok()) return ErrorOfUserText(path, file.status(), encoding);
   LeaveOutEncodedPictures(*file, numbers);
-  for (const DocumentWarning& warning : file->warnings) {
-    const bool guessed = std::string_view(warning.code) == "guessed_encoding";
-    context.Warn(
-        Concat(path, " ", warning.message, guessed ? "; --encoding names another one" : ""));
-  }
+  for (const DocumentWarning& one : file->warnings) context.Warn(Concat(path, " ", one.message));
   return file;
 }
 
 }  // namespace
 
 absl::StatusOr<Document> ReadUserFile(const Context& context, const std::string& path,
-                                      const std::string& encoding) {
+                                      const EncodingOption& encoding) {
   return ReadAttachedFile(context, path, encoding, LineNumbers::kMayChange);
 }
 
 absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
-                         ChatMessage& question, const std::string& encoding, bool names_all) {
+                         ChatMessage& question, const EncodingOption& encoding, bool names_all) {
   std::string& text = question.content;
   const LineNumbers numbers = names_all ? LineNumbers::kKeep : LineNumbers::kMayChange;
   for (const std::string& path : paths) {

@@ -9,17 +9,18 @@
 #include "node/core/message.h"
 #include "node/documents/document.h"
 #include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/user_text.h"
 
 namespace decentd {
 
 // Converts the file, and prints its warnings. Errors name the file and the cause.
 absl::StatusOr<Document> ReadUserFile(const Context& context, const std::string& path,
-                                      const std::string& encoding);
+                                      const EncodingOption& encoding);
 
 // Appends the files to the question's text and pictures, and prints their warnings. A single text
 // or picture stands alone, and all others follow their names. Errors name the file and the cause.
 absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
-                         ChatMessage& question, const std::string& encoding = "",
+                         ChatMessage& question, const EncodingOption& encoding = {},
                          bool names_all = false);
 
 // PERMISSION_DENIED unless the path leads to a regular file in one of the folders, without hidden

@@ -23,7 +23,8 @@
 namespace decentd {
 namespace {
 
-absl::StatusOr<std::string> ReadStandardInput(std::istream& in) {
+absl::StatusOr<std::string> ReadStandardInput(const Context& context, const AskOptions& options) {
+  std::istream& in = context.in;
   std::string bytes;
   for (char block[4096]; in && bytes.size() <= limits::kMaxQueryBytes;) {
     bytes.append(block, static_cast<size_t>(in.read(block, sizeof block).gcount()));
@@ -32,8 +33,10 @@ absl::StatusOr<std::string> ReadStandardInput(std::istream& in) {
     return InvalidArgument("the question is too long: the limit is ", limits::kMaxQueryBytes,
                            " bytes");
   }
-  if (bytes.starts_with("\xEF\xBB\xBF")) bytes.erase(0, 3);
-  return ToUtf8(std::move(bytes));
+  const bool is_alone = options.files.empty() && options.answer_files.empty();
+  return DecodeUserText(
+      context, "standard input", bytes,
+      is_alone ? options.encoding : EncodingOfFurtherText(bytes, options.encoding));
 }
 
 std::string WithoutPicturesOfInput(const Context& context, std::string text) {
@@ -49,7 +52,7 @@ absl::Status AppendTypedText(const std::string& source, absl::StatusOr<std::stri
   text->erase(text->find_last_not_of("\r\n") + 1);
   if (text->empty()) return InvalidArgument(source, " is empty");
   Append(question, question.empty() ? "" : "\n\n", *text);
-  return CheckIsText(source, *text);
+  return absl::OkStatus();
 }
 
 // An option can also name standard input as a file, such as /dev/stdin.
@@ -87,24 +90,11 @@ bool NamesAllFilesHere(const std::vector<std::string>& words) {
 
 }  // namespace
 
-absl::Status CheckIsText(const std::string& source, std::string_view text) {
-  if (LooksBinary(text)) {
-    return InvalidArgument(source, " is binary, or UTF-16 without a byte order mark; convert it, ",
-                           "for example with 'iconv -t UTF-8' and '-f UTF-16LE' or '-f UTF-16BE'");
-  }
-  size_t number = 0;
-  for (const std::string_view line : Split(text, '\n')) {
-    ++number;
-    if (IsValidUtf8(line)) continue;
-    return InvalidArgument("line ", number, " of ", source,
-                           " is not UTF-8; convert the text, for example with iconv");
-  }
-  return absl::OkStatus();
-}
-
 absl::Status CheckQuestion(const std::string& source, std::string_view text) {
   static const RE2 visible(R"([^\p{Z}\p{Cc}\p{Cf}])");
-  if (absl::Status valid = CheckIsText(source, text); !valid.ok()) return valid;
+  if (!IsValidUtf8(text) || LooksBinary(text)) {
+    return InvalidArgument(source, " is not text in UTF-8; convert it, for example with iconv");
+  }
   if (RE2::PartialMatch(std::string(text), visible)) return absl::OkStatus();
   return InvalidArgument(source, " is empty", text.empty() ? "" : ", apart from white space");
 }
@@ -141,7 +131,7 @@ absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskO
   ChatMessage question{"user", ""};
   const bool reviews = options.model.starts_with(kReviewModelName);  // findings name their file
   const auto append_input = [&] {
-    absl::StatusOr<std::string> text = ReadStandardInput(context.in);
+    absl::StatusOr<std::string> text = ReadStandardInput(context, options);
     // The hunks of a diff must keep their lines.
     if (text.ok() && !reviews) text = WithoutPicturesOfInput(context, *std::move(text));
     return AppendTypedText("standard input", std::move(text), question.content);

@@ -10,9 +10,7 @@
 
 namespace decentd {
 
-// INVALID_ARGUMENT if the bytes are not UTF-8, or look binary.
-absl::Status CheckIsText(const std::string& source, std::string_view text);
-// As CheckIsText, and also if the text has no visible character.
+// INVALID_ARGUMENT if the bytes are not UTF-8, look binary, or have no visible character.
 absl::Status CheckQuestion(const std::string& source, std::string_view text);
 
 // A question without quotation marks. `more`: the arguments after the first word that no option

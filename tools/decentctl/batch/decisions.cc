@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 #include "node/json/exact_json.h"
+#include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/batch/output_scan.h"
 
 namespace decentd::evaluation {
@@ -95,6 +96,11 @@ class DecisionMerge {
     earlier_.columns = scanner_.input_columns();
     if (!present.ok()) {
       out_.copy = CopyPlace::kBesideOutput;
+      if (absl::IsOutOfRange(present.status())) {
+        // It can have decisions without a record. --encoding describes only the input.
+        out_.problems.push_back(MessageOf(ErrorOfUserText("", present.status(), std::nullopt)));
+        return;
+      }
       if (earlier_.decision_column.empty()) return;
       out_.problems.push_back(
           Concat("cannot read the decisions, because the file ", MessageOf(present.status())));

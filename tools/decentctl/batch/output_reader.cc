@@ -4,9 +4,9 @@
 #include <utility>
 #include "absl/strings/str_replace.h"
 #include "node/config/files.h"
-#include "node/documents/decoder.h"
 #include "node/documents/office/office.h"
 #include "node/documents/office/workbook_writer.h"
+#include "node/text/encoding.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -107,11 +107,11 @@ absl::StatusOr<Texts> ReadOutput(const std::string& path, const TableWriter& wri
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, 4 * kMaxTableBytes);
   if (!bytes.ok()) return bytes.status();
   if (writer.format().workbook) return ReadOutputSheet(*bytes, writer.rows().of_sheet(), visit);
-  absl::StatusOr<Document> file = DecodeText(*std::move(bytes));
-  if (!file.ok()) return file.status();
-  if (writer.format().json()) return ReadOutputObjects(std::move(file->content), visit);
-  absl::StrReplaceAll({{"\r\n", "\n"}, {"\r", "\n"}}, &file->content);
-  return ReadOutputCsv(file->content, visit);
+  absl::StatusOr<DecodedText> file = DecodeText(*bytes);
+  if (!file.ok()) return absl::OutOfRangeError(file.status().message());
+  if (writer.format().json()) return ReadOutputObjects(std::move(file->text), visit);
+  absl::StrReplaceAll({{"\r\n", "\n"}, {"\r", "\n"}}, &file->text);
+  return ReadOutputCsv(file->text, visit);
 }
 
 }  // namespace decentd::evaluation

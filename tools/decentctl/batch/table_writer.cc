@@ -195,7 +195,9 @@ absl::StatusOr<Texts> TableWriter::Write(std::ostream& out, const EndOfRow& end_
     return end;
   };
   if (format_.workbook) return WriteSheet(out, added, whole_end_of);
-  if (!format_.json()) out << (format_.marked ? "\uFEFF" : "") << CsvLine(header);
+  // A person enters the decisions in Excel, which keeps UTF-8 only in a file with the mark.
+  const bool marked = format_.marked || !checked.empty();
+  if (!format_.json()) out << (marked ? "\uFEFF" : "") << CsvLine(header);
   for (size_t row = 0; row < rows_.size(); ++row) {
     const absl::StatusOr<Json> end = whole_end_of(row);
     if (!end.ok()) return end.status();

@@ -272,7 +272,7 @@ absl::StatusOr<std::vector<ChangedFile>> ReadChangedFiles(std::string_view diff)
 }
 
 absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,
-                                     const std::string& encoding) {
+                                     const EncodingOption& encoding) {
   Change change{Join(paths, ", ")};
   std::set<std::string> names;
   for (const std::string& path : paths) {
@@ -284,13 +284,14 @@ absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<s
     }
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
-    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding);
-    if (!file.ok()) return InvalidArgument(path, " ", file.status().message());
+    absl::StatusOr<Document> file =
+        ReadDocument(*std::move(bytes), path, {}, encoding.value_or(""));
+    if (!file.ok()) return ErrorOfUserText(path, file.status(), encoding);
     LeaveOutEncodedPictures(*file, LineNumbers::kKeep);
     if (file->is_picture() || IsBlank(file->content)) return InvalidArgument(path, " has no text");
     for (const DocumentWarning& one : file->warnings) context.Warn(Concat(path, " ", one.message));
     const auto is_loss = [](const DocumentWarning& one) {
-      return !ContainsAny(one.code, {"guessed_encoding", "hidden_content", "merged_cells"});
+      return !ContainsAny(one.code, {"hidden_content", "merged_cells"});
     };
     if (std::ranges::any_of(file->warnings, is_loss))
       change.skipped.push_back({name, "partly_read"});

@@ -13,6 +13,7 @@
 #include "absl/status/statusor.h"
 #include "node/text/diff.h"
 #include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/secrets/literal_keys.h"
 
 namespace decentd::review {
@@ -113,10 +114,10 @@ void FollowMovedSecrets(std::vector<ChangedFile>& files);
 // INVALID_ARGUMENT if the text is damaged, or is no diff.
 absl::StatusOr<std::vector<ChangedFile>> ReadChangedFiles(std::string_view diff);
 absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,
-                                     const std::string& encoding);
+                                     const EncodingOption& encoding);
 
 // Skips the files that no member receives. Converts all other texts to UTF-8, and masks their keys.
-// `encoding`: of the files that are not in UTF-8, or empty.
-absl::Status MakeSendable(Change& change, const std::string& encoding);
+// `encoding` applies only to the files that are not in UTF-8.
+void MakeSendable(Change& change, const EncodingOption& encoding);
 
 }  // namespace decentd::review

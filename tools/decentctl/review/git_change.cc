@@ -357,7 +357,7 @@ std::optional<std::string> TextInBinary(const std::string& path,
   std::erase(rest, '\0');
   const auto controls = std::ranges::count_if(rest, [](unsigned char byte) { return byte < '\t'; });
   if (100 * controls > std::ssize(rest)) return std::nullopt;
-  return IsValidUtf8(rest) ? rest : FromWindows1252(rest);
+  return rest;
 }
 
 absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selection& selection) {

@@ -21,7 +21,7 @@ absl::StatusOr<Change> ReadPipedDiff(const Context& context) {
   std::ostringstream input;
   input << context.in.rdbuf();
   const absl::StatusOr<std::string> text = ToUtf8(input.str());
-  if (!text.ok()) return text.status();
+  if (!text.ok()) return ErrorOfUserText("standard input", text.status(), std::nullopt);
   // The command before the pipe may have failed, so this must not pass a gate.
   if (IsBlank(*text)) return InvalidArgument("the diff is empty, so there is nothing to review");
   auto files =
@@ -218,10 +218,12 @@ Dismissals DismissalsIn(const absl::StatusOr<Git>& git) {
 std::variant<Result, ExitCode> Run(const Context& context, const Options& options) {
   absl::StatusOr<Git> git = Git::Open(options.selection.folder);
   absl::StatusOr<Change> change = ReadChange(context, options, git);
+  if (!change.ok()) {
+    return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(change.status())));
+  }
   const Dismissals dismissals = DismissalsIn(git);
-  if (change.ok()) dismissals.Apply(*change);
-  const absl::Status read = change.ok() ? MakeSendable(*change, options.encoding) : change.status();
-  if (!read.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(read)));
+  dismissals.Apply(*change);
+  MakeSendable(*change, options.encoding);
   Result result{*std::move(change)};
   if (!result.change.doubtful_keys.empty()) {
     context.Warn(PrintableLine(

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "node/documents/decoder.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 #include "tools/decentctl/review/change.h"
@@ -21,54 +20,44 @@ std::string TextOfLines(const DiffFile& file, std::string_view marks) {
   return text;
 }
 
-// ISO-2022 is valid UTF-8 too.
-bool NeedsDecoding(std::string_view bytes) {
-  return !IsValidUtf8(bytes) || ContainsAny(bytes, {"\x1B$"});
-}
-
-// Converts the lines of one side. A change can convert the file, so each side has its own encoding.
+// Converts the lines of one side. A change can convert the file, so a side in UTF-8 stays.
 // `bytes`: of the lines with `mark`, and of the context.
-absl::Status DecodeSide(const std::string& bytes, char mark, const std::string& encoding,
-                        ChangedFile& file, Change& change) {
+void DecodeSide(const std::string& bytes, char mark, const std::string& encoding, ChangedFile& file,
+                Change& change) {
   const std::string replaced = mark == '+' ? " +" : "-";
-  if (!NeedsDecoding(TextOfLines(file, replaced))) return absl::OkStatus();
-  absl::StatusOr<Document> read = DecodeText(bytes, encoding);
-  if (absl::IsInvalidArgument(read.status())) {
-    return InvalidArgument(file.path, " ", read.status().message());
+  if (IsUtf8Text(TextOfLines(file, replaced))) return;
+  const absl::StatusOr<DecodedText> read = DecodeText(bytes, encoding);
+  if (!read.ok() || std::ranges::count(read->text, '\n') != std::ranges::count(bytes, '\n')) return;
+  if (mark == '+' && !read->warning.empty()) {
+    change.notes.push_back(Concat(file.path, " has damaged characters; they become \uFFFD"));
   }
-  if (read.ok() && std::ranges::count(read->content, '\n') != std::ranges::count(bytes, '\n')) {
-    read = absl::OutOfRangeError("has other lines in this encoding; save it as UTF-8");
-  }
-  if (!read.ok()) {
-    if (mark == '+' && NeedsDecoding(TextOfLines(file, "+"))) {
-      change.skipped.push_back({file.path, "partly_read"});
-    }
-    change.notes.push_back(Concat(file.path, " ", read.status().message(), kAdviseEncoding));
-    return absl::OkStatus();
-  }
-  for (const DocumentWarning& warning : read->warnings) {
-    if (mark == '+') change.notes.push_back(Concat(file.path, " ", warning.message));
-  }
-  std::string_view rest = read->content;
+  std::string_view rest = read->text;
   for (DiffLine& line : file.lines) {
     if (line.mark != ' ' && line.mark != mark) continue;
     const std::string_view text = TakeLine(rest);
     if (replaced.find(line.mark) != replaced.npos) line.text = text;
   }
-  return absl::OkStatus();
 }
 
-absl::Status DecodeFile(const std::string& encoding, ChangedFile& file, Change& change) {
+void DecodeFile(const EncodingOption& encoding, ChangedFile& file, Change& change) {
   for (std::string& line : file.header) {
     if (!IsValidUtf8(line)) line = OneLine(line, line.size());
   }
-  if (!NeedsDecoding(TextOfLines(file, " +-@"))) return absl::OkStatus();
-  absl::Status status = DecodeSide(TextOfLines(file, " -"), '-', encoding, file, change);
-  status.Update(DecodeSide(TextOfLines(file, " +"), '+', encoding, file, change));
-  for (DiffLine& line : file.lines) {
-    if (!IsValidUtf8(line.text)) line.text = line.mark == '@' ? "" : FromWindows1252(line.text);
+  if (encoding && !encoding->empty()) {
+    DecodeSide(TextOfLines(file, " -"), '-', *encoding, file, change);
+    DecodeSide(TextOfLines(file, " +"), '+', *encoding, file, change);
   }
-  return status;
+  uint32_t first_unread = 0;  // of the added lines
+  for (DiffLine& line : file.lines) {
+    if (IsValidUtf8(line.text)) continue;
+    if (line.mark == '+' && first_unread == 0) first_unread = std::max(line.number, 1U);
+    line.text = line.mark == '@' ? "" : WithReplacementCharacters(line.text);
+  }
+  if (first_unread == 0) return;
+  change.skipped.push_back({file.path, "partly_read"});
+  change.notes.push_back(Concat(
+      file.path, ":", first_unread, " is not UTF-8, so the members cannot read all of it. Save it ",
+      "as UTF-8", encoding ? ", or pass its --encoding, such as windows-1252" : ""));
 }
 
 void LearnKeysOf(const DiffFile& file, KnownKeys& keys) {
@@ -112,7 +101,7 @@ void SkipUnsent(const ChangedFile& file, const std::string& reason, Change& chan
 }
 
 // One file can name a key that another file or a message only uses, so all texts share their keys.
-void MaskChange(KnownKeys keys, Change& change) {
+void MaskChange(KnownKeys keys, const EncodingOption& encoding, Change& change) {
   for (const DiffFile& file : change.files) LearnKeysOf(file, keys);
   std::set<std::string> with_keys;
   for (ChangedFile& file : change.files) {
@@ -122,8 +111,8 @@ void MaskChange(KnownKeys keys, Change& change) {
   if (!with_keys.empty()) change.notes.push_back("Keys are masked in: " + Join(with_keys, ", "));
   // These come last, because the reuse of a part must not depend on the messages.
   const auto mask_background = [&](std::string& text) {
-    const absl::StatusOr<Document> read = DecodeText(text);
-    text = read.ok() ? read->content : FromWindows1252(text);
+    const auto read = DecodeText(text, EncodingOfFurtherText(text, encoding).value_or(""));
+    text = read.ok() ? read->text : WithReplacementCharacters(text);
     keys.Add(key_forms::LiteralKeys(text));
     text = keys.Masked(text);
   };
@@ -133,7 +122,7 @@ void MaskChange(KnownKeys keys, Change& change) {
 
 }  // namespace
 
-absl::Status MakeSendable(Change& change, const std::string& encoding) {
+void MakeSendable(Change& change, const EncodingOption& encoding) {
   KnownKeys of_secret_files;
   for (ChangedFile& file : std::exchange(change.files, {})) {
     if (const std::string reason = WhyLeftOut(file); !reason.empty()) {
@@ -141,12 +130,11 @@ absl::Status MakeSendable(Change& change, const std::string& encoding) {
       SkipUnsent(file, reason, change);
       continue;
     }
-    if (absl::Status decoded = DecodeFile(encoding, file, change); !decoded.ok()) return decoded;
+    DecodeFile(encoding, file, change);
     file.key_places = PlacesOfCertainKeys(file);
     change.files.push_back(std::move(file));
   }
-  MaskChange(std::move(of_secret_files), change);
-  return absl::OkStatus();
+  MaskChange(std::move(of_secret_files), encoding, change);
 }
 
 }  // namespace decentd::review

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <utility>
-#include "absl/strings/strip.h"
 #include "node/config/files.h"
-#include "node/documents/decoder.h"
+#include "node/documents/office/office.h"
+#include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/table/question_options.h"
 
 namespace decentd::evaluation {
@@ -21,15 +21,15 @@ absl::StatusOr<AnswerForm> FormOfLabelLists(const Texts& arguments, bool multipl
   return AnswerForm::OfLabels(labels, multiple);
 }
 
-absl::StatusOr<AnswerForm> FormOfLabelFile(const std::string& path, bool multiple) {
+absl::StatusOr<AnswerForm> FormOfLabelFile(const std::string& path, const std::string& encoding,
+                                           bool multiple) {
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, limits::kMaxQueryBytes);
+  if (bytes.ok() && !MayBeOffice(*bytes)) bytes = DecodeDefinitions(path, *bytes, encoding);
   if (!bytes.ok()) return bytes.status();
-  const absl::StatusOr<Rows> rows = ReadTable(*std::move(bytes), {}, [](const Texts& names) {
+  const absl::StatusOr<Rows> rows = ReadTable(*bytes, {}, [](const Texts& names) {
     return std::ranges::count(names, "label", ColumnKey) > 0;
   });
-  // --encoding describes only the table.
-  if (!rows.ok())
-    return InvalidArgument(absl::StripSuffix(rows.status().message(), kAdviseEncoding));
+  if (!rows.ok()) return rows.status();
   if (rows->size() == 0 || !rows->rival_header().empty()) {
     return InvalidArgument(
         "expected the header 'label' or 'label,description,examples', and one label in each row");

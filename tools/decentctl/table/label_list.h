@@ -11,6 +11,7 @@ namespace decentd::evaluation {
 absl::StatusOr<AnswerForm> FormOfLabelLists(const Texts& arguments, bool multiple);
 
 // The file is a table with the column `label`. The models also receive its other columns.
-absl::StatusOr<AnswerForm> FormOfLabelFile(const std::string& path, bool multiple);
+absl::StatusOr<AnswerForm> FormOfLabelFile(const std::string& path, const std::string& encoding,
+                                           bool multiple);
 
 }  // namespace decentd::evaluation

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
-#include "node/documents/decoder.h"
 #include "node/documents/office/office.h"
 #include "node/text/encoding.h"
+#include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/table/cells.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -25,6 +25,27 @@ std::string MissingMember(const RowPrompt& prompt, const Rows& rows, const Texts
   return "";
 }
 
+absl::StatusOr<TableText> TextOfSheet(const std::string& bytes, const QuestionOptions& options) {
+  const auto values = std::make_shared<office::SheetValues>();
+  absl::StatusOr<Document> file = ReadSheet(bytes, options.sheet, values.get());
+  if (!file.ok()) return InvalidArgument("the file ", file.status().message());
+  TableText table{std::move(file->content), /*quotes=*/true, values, /*of_spreadsheet=*/true};
+  for (const auto& warning : file->warnings)
+    table.warnings.push_back("the file " + warning.message);
+  return table;
+}
+
+absl::StatusOr<TableText> TextOfPlainTable(const std::string& bytes,
+                                           const QuestionOptions& options) {
+  absl::StatusOr<DecodedText> file = DecodeText(bytes, options.encoding);
+  if (!file.ok()) return ErrorOfUserText("", file.status(), options.encoding);
+  const bool of_spreadsheet =
+      bytes.starts_with(kUtf8Mark) || bytes.ends_with("\r\n") || !IsValidUtf8(bytes);
+  TableText table{std::move(file->text), !options.no_quotes, nullptr, of_spreadsheet};
+  if (!file->warning.empty()) table.warnings.push_back("the file " + file->warning);
+  return table;
+}
+
 }  // namespace
 
 void CheckQuery(Query query, size_t max_bytes) {
@@ -37,33 +58,19 @@ void CheckQuery(Query query, size_t max_bytes) {
     throw BadRow("nodes would reject this question; check its roles and its tools");
 }
 
-absl::StatusOr<Rows> ReadTable(std::string bytes, const QuestionOptions& options,
+absl::StatusOr<Rows> ReadTable(const std::string& bytes, const QuestionOptions& options,
                                const Rows::HeaderTest& is_header) {
   const bool of_sheet = MayBeOffice(bytes);
   const std::string format = of_sheet || HasWideMark(bytes) ? "" : BinaryFormat(bytes);
-  const bool is_unknown = format == kUnknownBinary;
-  if (is_unknown ? options.encoding.empty() : !format.empty()) {
+  if (!format.empty() && format != kUnknownBinary) {
     return InvalidArgument("the format is ", format,
-                           "; unpack or save it as XLSX, CSV or JSON Lines",
-                           is_unknown ? ", or use --encoding utf-16le or utf-16be" : "");
+                           "; unpack or save it as XLSX, CSV or JSON Lines");
   }
   if (!of_sheet && !options.sheet.empty()) return InvalidArgument("--sheet needs an XLSX file");
-  const bool of_spreadsheet =
-      bytes.starts_with("\uFEFF") || bytes.ends_with("\r\n") || !IsValidUtf8(bytes);
-  const auto values = of_sheet ? std::make_shared<office::SheetValues>() : nullptr;
-  absl::StatusOr<Document> file = of_sheet ? ReadSheet(bytes, options.sheet, values.get())
-                                           : DecodeText(std::move(bytes), options.encoding);
-  if (!file.ok()) {
-    return InvalidArgument("the file ", file.status().message(),
-                           absl::IsOutOfRange(file.status()) ? kAdviseEncoding : "");
-  }
-  TableText table{std::move(file->content), of_sheet || !options.no_quotes, values, of_spreadsheet};
-  for (const auto& [code, message] : file->warnings) {
-    const bool guessed = std::string_view(code) == "guessed_encoding";
-    table.warnings.push_back(
-        Concat("the file ", message, guessed ? "; --encoding names another one" : ""));
-  }
-  Rows rows(std::move(table), options.header, is_header);
+  absl::StatusOr<TableText> table =
+      of_sheet ? TextOfSheet(bytes, options) : TextOfPlainTable(bytes, options);
+  if (!table.ok()) return table.status();
+  Rows rows(*std::move(table), options.header, is_header);
   if (!rows.ambiguity().empty()) return InvalidArgument(rows.ambiguity());
   return rows;
 }

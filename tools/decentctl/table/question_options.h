@@ -33,7 +33,7 @@ struct QuestionOptions {
 };
 
 // The rows of a text file or a workbook.
-absl::StatusOr<Rows> ReadTable(std::string bytes, const QuestionOptions& options,
+absl::StatusOr<Rows> ReadTable(const std::string& bytes, const QuestionOptions& options,
                                const Rows::HeaderTest& is_header);
 // Why the prompt does not fit a file with these columns, or empty.
 std::string PromptProblem(const std::string& text, const Rows& rows, const Texts& columns);

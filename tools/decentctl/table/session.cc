@@ -14,6 +14,7 @@
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/member_limit.h"
 #include "tools/decentctl/asking/terminal_id.h"
+#include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/table/estimate.h"
 #include "tools/decentctl/table/label_list.h"
 #include "tools/decentctl/table/progress_bar.h"
@@ -149,8 +150,7 @@ void AddRequestOptions(CLI::App* command, SessionOptions& options) {
   command->add_flag("--multiple", options.multiple, "Allow any number of labels in a row");
   command->add_option("--sheet", options.sheet,
                       "Name or number of the sheet of XLSX (default: the first visible one)");
-  command->add_option("--encoding", options.encoding,
-                      "Encoding of the file, such as windows-1251 (default: detected)");
+  AddEncodingOption(command, options.encoding);
   command->add_flag("--no-quotes", options.no_quotes,
                     "Read quotation marks in CSV as text, and each line as one row");
   command->add_option("--header", options.header, "Names of the columns of CSV without a header")
@@ -226,7 +226,8 @@ absl::Status ReadRequestFlags(SessionOptions& options) {
     if (!form.ok()) return InvalidArgument("--labels: ", MessageOf(form.status()));
     options.form = *std::move(form);
   } else if (!options.labels_file.empty()) {
-    absl::StatusOr<AnswerForm> form = FormOfLabelFile(options.labels_file, options.multiple);
+    absl::StatusOr<AnswerForm> form =
+        FormOfLabelFile(options.labels_file, options.encoding, options.multiple);
     if (!form.ok())
       return InvalidArgument("--labels-file: ", PrintableLine(MessageOf(form.status())));
     options.form = *std::move(form);
@@ -307,7 +308,9 @@ std::string ListOfFile(const std::string& file, Texts lines) {
     lines.resize(kMaxListedRows);
     lines.push_back(Concat("and ", count - kMaxListedRows, " more"));
   }
-  for (std::string& line : lines) line = PrintableLine(Concat(file, ": ", line));
+  // An error of the encoding continues the name with its line, as in "a.csv:14".
+  for (std::string& line : lines)
+    line = PrintableLine(Concat(file, line.starts_with(':') ? "" : ": ", line));
   return Join(lines, "\n");
 }
 

@@ -182,7 +182,7 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
       ->add_option("--file", options.files,
                    "Text, PDF, Office file or picture that is or follows the question; repeatable")
       ->allow_extra_args(false);
-  command->add_option("--encoding", options.encoding, "Encoding of text files (default: detected)");
+  AddEncodingOption(command, options.encoding.emplace());
   command->add_flag("--stdin", options.read_stdin, "Append standard input to the question");
   AddOnlineOptions(command, options);
   command

@@ -7,6 +7,7 @@
 #include "node/core/candidates.h"
 #include "node/documents/office/office.h"
 #include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/batch/decisions.h"
 #include "tools/decentctl/commands/batch/batch_report.h"
 #include "tools/decentctl/online_commands.h"
@@ -37,7 +38,7 @@ absl::Status ReadBatchFlags(BatchOptions& options) {
           : CheckOutputFile(options.out, {options.file, options.schema, options.labels_file});
   if (!out.ok()) return InvalidArgument("--out: ", MessageOf(out));
   if (!options.schema.empty()) {
-    const absl::StatusOr<std::string> text = ReadTextFile(options.schema);
+    const absl::StatusOr<std::string> text = ReadDefinitions(options.schema, options.encoding);
     absl::StatusOr<AnswerForm> form = text.ok() ? AnswerForm::OfSchema(*text) : text.status();
     if (!form.ok()) return InvalidArgument("--schema: ", MessageOf(form.status()));
     options.form = *std::move(form);
@@ -132,9 +133,8 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
   }
   absl::StatusOr<std::string> bytes = ReadFileBytes(options.file, kMaxTableBytes);
   if (!bytes.ok()) return context.Fail(bytes.status());
-  absl::StatusOr<Rows> rows = ReadTable(*std::move(bytes), options, [&](const Texts& names) {
-    return RowPrompt(options.prompt, names).fits();
-  });
+  absl::StatusOr<Rows> rows = ReadTable(
+      *bytes, options, [&](const Texts& names) { return RowPrompt(options.prompt, names).fits(); });
   if (!rows.ok()) return FailOfInput(context, options, {MessageOf(rows.status())});
   return LabelRows(context, options, council, *rows);
 }

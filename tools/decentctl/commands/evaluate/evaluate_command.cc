@@ -39,7 +39,7 @@ absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
                                          ? std::string(BuiltInQuestions())
                                          : ReadFileBytes(options.file, kMaxTableBytes);
   if (!text.ok()) return text.status();
-  Questions read = ReadQuestions(*std::move(text), options);
+  Questions read = ReadQuestions(*text, options);
   read.warnings = WithoutRepeatedNotice(std::move(read.warnings), options.file, options.state);
   if (!read.warnings.empty()) context.Warn(ListOfFile(options.source(), read.warnings));
   if (!read.problems.empty())

@@ -105,10 +105,9 @@ Query Question::WithInstruction(const std::string& instruction) const {
   return out;
 }
 
-Questions ReadQuestions(std::string text, const QuestionOptions& options) {
-  const absl::StatusOr<Rows> rows = ReadTable(std::move(text), options, [&](const Texts& names) {
-    return Columns(names, options).sufficient();
-  });
+Questions ReadQuestions(const std::string& text, const QuestionOptions& options) {
+  const absl::StatusOr<Rows> rows = ReadTable(
+      text, options, [&](const Texts& names) { return Columns(names, options).sufficient(); });
   if (!rows.ok()) return {.problems = {MessageOf(rows.status())}};
   Questions out = QuestionsOf(*rows, options);
   out.warnings.insert(out.warnings.begin(), rows->warnings().begin(), rows->warnings().end());

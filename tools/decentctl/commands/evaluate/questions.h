@@ -26,7 +26,7 @@ struct Questions {
   std::vector<std::string> problems{}, warnings{};  // those of rows begin with "line N: "
 };
 
-Questions ReadQuestions(std::string text, const QuestionOptions& options);
+Questions ReadQuestions(const std::string& text, const QuestionOptions& options);
 
 // The accepted answers or calls, for people.
 std::string Expected(const Reference& reference);

@@ -299,8 +299,7 @@ void AddReviewCommand(CLI::App& app, Context& context) {
       ->add_option("--context", options->context, "What the members read around the changed lines")
       ->check(CLI::IsMember({"files", "functions"}))
       ->capture_default_str();
-  command->add_option("--encoding", options->encoding,
-                      "Encoding of files that are not in UTF-8 (default: detected)");
+  AddEncodingOption(command, options->encoding.emplace());
   command->add_option("--prompt", options->system, "What the members should look for");
   command->add_flag("--all", options->all, "Also show unconfirmed, refuted and dismissed findings");
   AddJsonFlag(command, options->json);
