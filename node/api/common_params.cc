@@ -103,7 +103,6 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   request.on_withheld = ReadOnWithheld(body["on_withheld"]);
   request.min_confidence = ReadMinConfidence(body);
   request.wait_for_all = ReadSwitch(body["wait_for_all"], Feature::kWaitForAll, context.roster);
-  request.judges_optional = !body["judge_lone_member"].Flag(true) && request.asked().size() == 1;
   request.cost_limits = {ReadCostLimit(body["max_total_tokens"]),
                          ReadCostLimit(body["max_cost_usd"])};
   request.sampling.temperature = body["temperature"].Number(2);

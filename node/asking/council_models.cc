@@ -52,18 +52,11 @@ std::vector<std::string> ModelNames(const Roster& roster) {
   for (uint32_t size = LargestCommittee(roster); size > 0; --size) {
     names.push_back(ModelNameOf(size));
   }
-  if (!roster.Allows(Feature::kChosenMembers)) return names;
-  std::vector<std::string> solos, by_model;
+  if (!roster.Allows(Feature::kLoneMember)) return names;
   for (const RosterNode& node : roster.nodes()) {
     if (!node.worker || !(node.evaluator || roster.Allows(Feature::kLoneWorker))) continue;
-    const std::optional<std::string> model = ModelThatSelects(roster, node);
-    solos.push_back(Concat(kSoloModelName, ":", model.value_or(node.name)));
-    if (!node.evaluator) continue;
-    names.push_back(Concat(kModelName, ":", node.name));
-    if (model) by_model.push_back(Concat(kModelName, ":", *model));
+    names.push_back(Concat(kSoloModelName, ":", ModelThatSelects(roster, node).value_or(node.name)));
   }
-  names.insert(names.end(), by_model.begin(), by_model.end());
-  if (roster.Allows(*kSolo.needs)) names.insert(names.end(), solos.begin(), solos.end());
   return names;
 }
 

@@ -133,6 +133,9 @@ InquiryResult ResultOfOneRound(SharedProof proof, const ToolOffer* required) {
 }
 
 Inquiry::Inquiry(InquiryRequest request, const Roster* roster) : first_(std::move(request)) {
+  // One member's text is one call, unless the client has asked for a verdict on it.
+  first_.judges_optional |= first_.asked().size() == 1 && first_.candidates.empty() &&
+                            first_.min_confidence < ConfidenceLevel::kLow;
   if (const Policy* policy = FindPolicy(first_.policy)) {
     policy->begin(roster->Chosen(first_.asked()), first_);
   }

@@ -32,7 +32,6 @@ class Http(SharedCluster):
                          ["decent", "decent-auto", "decent-guarded", "decent-merge", "decent-review",
                           "decent-check", "decent-notes",
                           "decent-3", "decent-2", "decent-1",
-                          "decent:alice", "decent:bob", "decent:carol", "decent:dave",
                           "decent-solo:alice", "decent-solo:bob", "decent-solo:carol",
                           "decent-solo:dave"])
         status, _, reply = self.cluster.chat()

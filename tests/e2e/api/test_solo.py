@@ -154,7 +154,6 @@ class Solos(unittest.TestCase):
     def watch(self, script):
         """Asks another node's member as the chat does, so the node can repeat the call."""
         body = {"question": self.council.models.question_for(script), "members": ["bob"]}
-        body["judge_lone_member"] = False
         asked = self.http.call("POST", "/v1/rounds?drafts=true", body)
         return self.enterContext(DraftClient(self.http, asked[2]["id"])), asked[2]["id"]
 

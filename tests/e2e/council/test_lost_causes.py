@@ -220,11 +220,12 @@ class BusyModels(test_cancel.Council):
         self.assertEqual(self.models.asked(r"\w+\?"), ["Abandoned?", "Next?"])
         self.assertEqual([call for call in lost if call in self.models.closed], [])
 
-    def test_one_member_judges_itself_only_for_programs(self):
+    def test_one_member_does_not_judge_itself(self):
         self.assertEqual(self.terminal("ask", "--members", "bob", "Why?").finish().status, 0)
-        self.assertEqual(self.cluster.chat(members=["bob"], judge_lone_member=False)[0], 200)
+        for earlier in {}, {"judge_lone_member": False}, {"judge_lone_member": True}:
+            self.assertEqual(self.cluster.chat(members=["bob"], **earlier)[0], 200)
         self.cluster.ask("Why?", options=["--members", "bob"])
-        self.assertEqual([call.kind for call in self.models.calls], [ANSWER] * 3 + [JUDGE])
+        self.assertEqual([call.kind for call in self.models.calls], [ANSWER] * 5)
         for words in (
             ("ask", "Why?", "--model=decent-auto"),
             ("ask", "Why?", "--judges-optional"),

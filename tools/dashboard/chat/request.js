@@ -152,7 +152,6 @@ export async function requestOf(turns) {
     model, messages, temperature, max_tokens: maxTokens, seed, reasoning_effort: effort, ...form,
     ...(model !== 'decent-review' && beginsWithDocument(messagesOf(turns)) && { cache_control: { type: 'ephemeral' } }),
     ...(members && { members }),
-    ...(members?.length === 1 && { judge_lone_member: false }),
     ...(tools && { tools, on_withheld: 'error' }),
   };
 }

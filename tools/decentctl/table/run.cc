@@ -104,7 +104,6 @@ std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn, const AskedCouncil& 
   const absl::Status valid =
       request.Choose(&roster, chosen.empty() ? Choice::All() : Choice::Of(chosen));
   Require(valid.ok(), "a council has its own members");
-  if (chosen.size() == 1) request.judges_optional = false;  // keeps its scores
   Inquiry inquiry(std::move(request), &roster);
   NewQuery query = inquiry.First().query;
   return std::make_unique<Task>(
