@@ -18,6 +18,7 @@
 #include "node/proof/merge.h"
 #include "node/proof/too_long.h"
 #include "node/proof/uncompared.h"
+#include "node/proof/veto_words.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -52,8 +53,8 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
     case Basis::kDifferingField:
       return agree + ", but several of them share another value in a field.";
     case Basis::kGoodScores:
-      return answers == 1 ? "Not cross-checked: the only answer."
-                          : Concat("Not cross-checked: the judges' favourite of ", answers, ".");
+      return (answers == 1 ? "The only answer" : Concat("The judges' favourite of ", answers)) +
+             ". There is no result to compare.";
     case Basis::kMerged:
       return "The members read each other's answers, and merged them.";
     case Basis::kOneMember:
@@ -121,11 +122,15 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
               "'decentctl roster upgrade'.";
   }
   if (out.basis == Basis::kGoodScores && !AuthorsOfTooLongAnswers(proof).empty()) {
-    out.text = "Not cross-checked: an answer was too long, and at least one judge did not read it.";
+    out.text = "An answer was too long, and at least one judge did not read it.";
   }
   if (out.basis == Basis::kJudgesReject &&
       AcceptanceByReaders(proof, winner) != Acceptance::kRejected) {
     out.text = "Too few judges have read this answer, because it is too long.";
+  }
+  if (const std::string split = SplitOfJudges(proof);
+      out.basis == Basis::kJudgesReject && !split.empty()) {
+    out.text = Concat("T", split.substr(1), ".");
   }
   if (out.basis == Basis::kDifferingField) {
     out.fields = DifferingFields(proof.roster, answers, *proof.input, winner);

@@ -302,6 +302,7 @@ void AddOtherResults(const RoundReport& report, CheckReport& check) {
     if (held.members.empty()) continue;
     const auto best = std::ranges::find(report.answers, held.members[0], &ReportedAnswer::name);
     held.position = static_cast<size_t>(best - report.answers.begin());
+    held.score = best->score;
     check.other_results.push_back({OtherResultOf(report.proof, held), best->rank});
   }
   std::ranges::stable_sort(check.other_results, std::greater(),

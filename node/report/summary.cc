@@ -11,6 +11,7 @@
 #include "node/proof/facts.h"
 #include "node/proof/too_long.h"
 #include "node/proof/uncompared.h"
+#include "node/proof/veto_words.h"
 #include "node/report/excerpt.h"
 #include "node/text/text.h"
 #include "node/text/unicode.h"
@@ -31,7 +32,13 @@ std::string ClaimOfEnoughJudges(const CheckedBundle& proof, size_t position) {
   return SharedClaim(proof, position, trusts_each ? DecisiveJudges(roster) : enough);
 }
 
-std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& claim) {
+const char* ObjectorsInWords(const ReportedConfidence& confidence) {
+  if (confidence.objections.empty()) return ", no objection";
+  return confidence.objections.size() == 1 ? ", but a judge objects" : ", but judges object";
+}
+
+std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& claim,
+                       size_t answers) {
   if (!confidence.level) return "";
   const std::string level = Concat(ConfidenceName(*confidence.level), " confidence: ");
   const std::string count = Concat(level, confidence.agreeing, " of ", confidence.asked);
@@ -56,12 +63,13 @@ std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& 
     case Basis::kFewModels:
       return agree + ", but few models";
     case Basis::kObjection:
-      return agree +
-             (confidence.objections.size() == 1 ? ", but a judge objects" : ", but judges object");
+      return agree + ObjectorsInWords(confidence);
     case Basis::kGoodScores:
-      return "not cross-checked: no result to compare";
+      return Concat(level, answers == 1 ? "the only answer" : Concat("best of ", answers),
+                    ObjectorsInWords(confidence));
     case Basis::kDisagreement:
-      return confidence.agreeing == 1 ? count + " agrees" : agree + ", at least as many on another";
+      return confidence.agreeing == 1 ? level + "no other model agrees"
+                                      : agree + ", at least as many on another";
     default:
       return agree;
   }
@@ -145,6 +153,7 @@ OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held,
                           const std::vector<JudgeRemark>& unquoted) {
   OtherResult other{.members = held.members,
                     .standing = StandingOf(proof, held.position),
+                    .score = held.score,
                     .remark = TypicalRemark(proof, held.position)};
   AddBriefResult(proof, held.position, unquoted, other);
   return other;
@@ -170,7 +179,7 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
     return std::nullopt;
   }
   const ReportedConfidence& confidence = report.confidence;
-  AnswerSummary summary{.headline = HeadlineOf(confidence, ""),
+  AnswerSummary summary{.headline = HeadlineOf(confidence, "", report.answers.size()),
                         .warning = WarningOf(confidence),
                         .detail = DetailOf(confidence),
                         .objections = confidence.objections};
@@ -183,7 +192,11 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   const size_t winner = WinnerIn(*won->aggregate);
   const Answer& answer = AnswerAt(*won, winner);
   const std::string claim = answer.tool_calls.empty() ? ClaimOfEnoughJudges(*won, winner) : "";
-  summary.headline = HeadlineOf(confidence, claim);
+  summary.headline = HeadlineOf(confidence, claim, won->input->answers.size());
+  if (const std::string split = SplitOfJudges(*won);
+      confidence.basis == Basis::kJudgesReject && !split.empty()) {
+    summary.headline = "rejected: " + split;
+  }
   if (confidence.basis == Basis::kFewApprovals &&
       ReluctantJudges(won->roster, *won->input, winner) > 0) {
     summary.headline = "low confidence: a judge prefers another answer";

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,7 +24,8 @@ using JudgeRemark = ReportedConfidence::Doubt;
 // A result that contradicts the answer.
 struct OtherResult {
   std::vector<std::string> members{};
-  std::string standing{};  // "accepted" or "rejected"; empty if too few judges do either
+  std::string standing{};          // "accepted" or "rejected"; empty if too few judges do either
+  std::optional<int64_t> score{};  // of its best answer, in micro-points
   std::string result{};    // in a few words without Markdown; empty if the remark must name it
   std::string noted_by{};  // the judge whose words these are, if too few others use them
   std::optional<JudgeRemark> remark{};

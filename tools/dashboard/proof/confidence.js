@@ -44,8 +44,8 @@ const BASES = {
   few_models: ['medium', (counts) => `${agree(counts)}, but they have too few different models.`],
   objection: ['medium', (counts) => `${agree(counts)}, but a judge objects.`],
   differing_field: ['medium', (counts) => `${agree(counts)}, but several of them share another value in a field.`],
-  good_scores: ['medium', (_, answers) => `Not cross-checked: the ${
-    answers === 1 ? 'only answer' : `judges' favourite of ${answers}`}.`],
+  good_scores: ['medium', (_, answers) => `The ${
+    answers === 1 ? 'only answer' : `judges' favourite of ${answers}`}. There is no result to compare.`],
   merged: ['medium', () => 'The members read each other\'s answers, and merged them.'],
   agreement: ['high', (counts) => `${agree(counts)} on the result.`],
   one_member: [null, () => 'Only one member was asked.'],
@@ -112,6 +112,12 @@ export function comparedFields(round, position) {
 const fieldsOf = (round, position) => comparedFields(round, position).differing;
 
 const below = (scores, points) => scores.filter(({ score }) => score < points);
+
+/** "2 against 2". Null unless the judges that have read the winner reject it, although at least as many accept it. */
+export function splitOfJudges(round) {
+  const scores = scoresOfReaders(round, round.aggregate.ranking[0]), refusing = below(scores, round.roster.minCallScore).length;
+  return refusing >= decisiveJudges(round) && scores.length >= 2 * refusing ? `${refusing} against ${scores.length - refusing}` : null;
+}
 
 // Each of the `missing` judges counts as one that finds a fault.
 function scoresObject(roster, scores, missing = 0) {
@@ -251,9 +257,10 @@ function ofOwnWinner(round) {
     ...objectionsAmong(scoresOf(round, winner), roster),
   }, input.answers.length);
   if (basis === 'good_scores' && skippedAnswers(round).length > 0)
-    return { ...confidence, text: 'Not cross-checked: an answer was too long, and at least one judge did not read it.' };
+    return { ...confidence, text: 'An answer was too long, and at least one judge did not read it.' };
   if (basis === 'judges_reject' && below(scoresOfReaders(round, winner), roster.minCallScore).length < decisiveJudges(round))
     return { ...confidence, text: 'Too few judges have read this answer, because it is too long.' };
+  if (basis === 'judges_reject' && splitOfJudges(round)) return { ...confidence, text: `The judges are split, ${splitOfJudges(round)}.` };
   if (basis === 'few_approvals' && reluctantJudges(round, winner) > 0)
     return { ...confidence, text: 'Unsure: too few judges back this answer, and at least one prefers another.' };
   if (basis === 'disagreement' && leadsOtherResults(aggregate)) return { ...confidence, text: `Unsure: only ${agree(confidence)}.` };

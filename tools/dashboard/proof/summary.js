@@ -2,7 +2,7 @@
 // (node/report/summary.cc). Rounds are the BundleCheckers of verify.js.
 import {
   agreeingWithWinner, answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, leadsOtherResults, reluctantJudges, scoresOfReaders,
-  sharedClaim, statesResult, uncomparedAnswers,
+  sharedClaim, splitOfJudges, statesResult, uncomparedAnswers,
 } from './confidence.js';
 import { literalExcerpt, plainExcerpt } from './excerpt.js';
 import { allowsSecondPass, draftsOf } from './merge.js';
@@ -99,13 +99,14 @@ export function summaryOf(round, second, { confidence, aggregate, check }) {
   const result = toolCalls.length === 0 ? claimOfEnoughJudges(round, winner) : null;
   const objections = confidence.objections.slice(0, minSheets(roster));
   const summary = {
-    ...summaryOfConfidence({ ...confidence, result }),
+    ...summaryOfConfidence({ ...confidence, result }, round.input.answers.length),
     detail: detailOf(confidence), objections, more_objections: confidence.objections.length - objections.length,
   };
   if (keepsFirstWinner(round)) return summary;
   if (confidence.basis === 'disagreement' && uncomparedAnswers(round).length > 0) summary.headline = 'low confidence: agreement not measured';
   if (confidence.basis === 'disagreement' && leadsOtherResults(round.aggregate))
     summary.headline = `low confidence: only ${confidence.agreeing} of ${confidence.asked} agree`;
+  if (confidence.basis === 'judges_reject' && splitOfJudges(round)) summary.headline = `rejected: the judges are split, ${splitOfJudges(round)}`;
   if (confidence.basis === 'few_approvals' && reluctantJudges(round, winner) > 0)
     summary.headline = 'low confidence: a judge prefers another answer';
   return {

@@ -3,13 +3,13 @@
 
 const MAX_NAMED_MEMBERS = 2;
 
-export const levelInWords = ({ level, basis }) =>
-  ({ judges_reject: 'rejected by the judges', good_scores: 'not cross-checked' })[basis] ?? `${level} confidence`;
+export const levelInWords = ({ level, basis }) => (basis === 'judges_reject' ? 'rejected by the judges' : `${level} confidence`);
 
 /** Conversations that release 0.4 has stored have at most one. */
 export const objectionsOf = (confidence) => confidence?.objections ?? [confidence?.objection].filter(Boolean);
 
-function causeInWords({ basis, agreeing, asked, result, objections = [] }) {
+function causeInWords({ basis, agreeing, asked, result, objections = [] }, answers) {
+  const objectors = [', no objection', ', but a judge objects'][objections.length] ?? ', but judges object';
   const agree = `${agreeing} of ${asked} agree on ${result ? JSON.stringify(result) : 'the result'}`;
   return {
     judges_reject: '',
@@ -20,9 +20,9 @@ function causeInWords({ basis, agreeing, asked, result, objections = [] }) {
     differing_field: 'the members differ in a field',
     merged: 'merged answer',
     few_models: `${agree}, but few models`,
-    objection: `${agree}, but ${objections.length > 1 ? 'judges object' : 'a judge objects'}`,
-    good_scores: 'no result to compare',
-    disagreement: agreeing === 1 ? `1 of ${asked} agrees` : `${agree}, at least as many on another`,
+    objection: agree + objectors,
+    good_scores: (answers === 1 ? 'the only answer' : `best of ${answers}`) + objectors,
+    disagreement: agreeing === 1 ? 'no other model agrees' : `${agree}, at least as many on another`,
   }[basis] ?? agree;
 }
 
@@ -32,8 +32,8 @@ function warningOf({ level, basis, text }) {
 }
 
 /** A summary without the judges' scores of other answers. */
-export const summaryOfConfidence = (confidence) => ({
-  headline: confidence.level && [levelInWords(confidence), causeInWords(confidence)].filter(Boolean).join(': '),
+export const summaryOfConfidence = (confidence, answers = confidence.asked) => ({
+  headline: confidence.level && [levelInWords(confidence), causeInWords(confidence, answers)].filter(Boolean).join(': '),
   warning: warningOf(confidence), detail: null, objections: objectionsOf(confidence), more_objections: 0,
   remark: null, other_results: [], revisable: false,
 });
@@ -46,11 +46,12 @@ export function objectorsInWords({ objections, more_objections: more }, judges) 
 }
 
 // The headline's cause. It counts the answers instead of the asked members, so that an absence does not read as a disagreement.
-function causeInLine({ basis, agreeing, asked }, { headline }, answers) {
-  if (basis === 'good_scores') return causeInWords({ basis });  // earlier releases have stored other words
+function causeInLine({ basis, agreeing, asked }, { headline, objections }, answers) {
+  // Earlier releases have stored other words. The line counts the objections itself.
+  if (basis === 'good_scores') return causeInWords({ basis, objections }, answers).replace(/, but .*/, '');
   if (basis === 'unchecked') return 'not checked, because too few of these models are large enough to judge';
   const [, cause] = headline.match(/: (.*)/s) ?? [], [counts, only = '', quote] = cause?.match(/^(only )?\d+ of \d+ agree(?: on (".*"))?/s) ?? [];
-  if (!counts) return cause;
+  if (!counts && cause !== 'no other model agrees') return cause;
   if (agreeing === 1) return answers === 1 ? 'the only answer' : 'no other answer has this result';
   const all = answers === 2 ? 'both' : `all ${answers}`, share = agreeing < answers ? `${only}${agreeing} of ${answers}` : all;
   return `${share}${answers < asked ? ' answers' : ''} agree on ${quote ?? 'the result'}${basis === 'few_models' ? ', but few models' : ''}`;
