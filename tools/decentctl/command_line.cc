@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <exception>
 #include <iostream>
 #include <map>
 #include <string>
@@ -18,6 +19,7 @@
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/exit_codes.h"
+#include "tools/decentctl/base/json_error.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/hook/commands.h"
 #include "tools/decentctl/help_layout.h"
@@ -77,12 +79,12 @@ void AddHelpCommand(CLI::App& app, Context& context) {
   CLI::App* command = app.add_subcommand("help", "Print the whole help of any command");
   SetExamples(command, {"decentctl help rounds ls", "decentctl help exit-status"});
   std::string table = "Exit status:\n";
-  for (const auto& [code, meaning] : kExitCodeMeanings) {
-    Append(table, "  ", static_cast<int>(code), "  ", meaning, "\n");
+  for (const auto& [code, name, meaning] : kExitCodeMeanings) {
+    Append(table, "  ", static_cast<int>(code), "  ", meaning, " (", name, ")\n");
   }
   CLI::App* topic = command->add_subcommand("exit-status", "List the exit statuses")->footer(table);
   SetAction(topic, context, [&context, table] {
-    context.out << PlainHelp("A status never changes its meaning", table);
+    context.out << PlainHelp("A status never changes its meaning, or its code under --json", table);
     return ExitCode::kOk;
   });
 }
@@ -164,15 +166,8 @@ ExitCode FailOfUsage(const Context& context, const CLI::App& command, const std:
   return command.get_name() == hook::kCommandName ? hook::kBlocksCall : code;
 }
 
-}  // namespace
-
-int RunCommandLine(int argc, char** argv, const char* version) {
-  if (argc < 2) {
-    std::cout << PlainHelp(kPurpose, kFirstSteps);
-    return static_cast<int>(ExitCode::kOk);
-  }
-  Context context{std::cout, std::cerr, std::cin, Invocation()};
-  context.screen = Screen::Of(STDOUT_FILENO);
+// REQUIRES: there is an argument.
+ExitCode ParseAndRun(Context& context, int argc, char** argv, const char* version) {
   CLI::App app(kPurpose, "decentctl");
   help::AddHelp(app, kHelpGroups);
   app.set_version_flag("--version", std::string("decentctl ") + version, "Print the version");
@@ -195,7 +190,7 @@ int RunCommandLine(int argc, char** argv, const char* version) {
   const std::vector<std::string> to_parse = WordsToParse(argc, argv);
   if (const auto misread = help::FindMisreadWord(app, to_parse)) {
     note_rejected();
-    return static_cast<int>(FailOfUsage(context, *misread->command, misread->error));
+    return FailOfUsage(context, *misread->command, misread->error);
   }
   try {
     app.parse(std::vector(to_parse.rbegin(), to_parse.rend()));  // CLI11 expects this order
@@ -203,11 +198,11 @@ int RunCommandLine(int argc, char** argv, const char* version) {
     note_rejected();
     std::string problem = UnknownCommand(app);
     if (problem.empty() && error.get_exit_code() == 0) {
-      return app.exit(error, context.out, context.err);  // --help
+      return static_cast<ExitCode>(app.exit(error, context.out, context.err));  // --help
     }
     if (problem.empty()) problem = help::MistypedOption(*NamedCommand(app));
     if (problem.empty()) problem = error.what();
-    return static_cast<int>(FailOfUsage(context, *NamedCommand(app), problem));
+    return FailOfUsage(context, *NamedCommand(app), problem);
   }
   if (context.exit == ExitCode::kUsage) note_rejected();
   context.out.flush();
@@ -215,7 +210,38 @@ int RunCommandLine(int argc, char** argv, const char* version) {
     context.exit = context.Fail(ExitCode::kError,
                                 "cannot write to standard output; check whether the disk is full");
   }
-  return static_cast<int>(context.exit);
+  return context.exit;
+}
+
+// The words need not be valid. After "--", the flag is text.
+bool AsksForJson(int argc, char** argv) {
+  const std::vector<std::string_view> words(argv + 1, argv + argc);
+  return std::ranges::find(words, "--json") < std::ranges::find(words, "--");
+}
+
+}  // namespace
+
+int RunCommandLine(int argc, char** argv, const char* version) {
+  if (argc < 2) {
+    std::cout << PlainHelp(kPurpose, kFirstSteps);
+    return static_cast<int>(ExitCode::kOk);
+  }
+  const OutputWatch output(std::cout);
+  std::string errors;
+  Context context{std::cout, std::cerr, std::cin, Invocation()};
+  context.screen = Screen::Of(STDOUT_FILENO);
+  context.errors = &errors;
+  ExitCode code = ExitCode::kError;
+  try {
+    code = ParseAndRun(context, argc, argv, version);
+  } catch (const std::exception& error) {
+    context.invocation = Invocation();  // its command is gone
+    context.Fail(code, Concat("internal error: ", error.what()));
+  }
+  if (code != ExitCode::kOk && !output.has_output() && AsksForJson(argc, argv)) {
+    std::cout << JsonError(code, errors) << std::flush;
+  }
+  return static_cast<int>(code);
 }
 
 }  // namespace decentd

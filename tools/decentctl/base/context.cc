@@ -13,7 +13,9 @@ namespace decentd {
 
 ExitCode Context::Fail(ExitCode code, std::string_view message) const {
   out.flush();  // keeps the order of both streams on a terminal
-  err << "decentctl: " << failure << ": " << invocation.WithFlagsInAdvice(message) << std::endl;
+  const std::string text = invocation.WithFlagsInAdvice(message);
+  err << "decentctl: " << failure << ": " << text << std::endl;
+  if (errors != nullptr) Append(*errors, text, "\n");
   return code;
 }
 

@@ -27,6 +27,7 @@ struct Context {
   ExitCode exit = ExitCode::kOk;  // of the command that ran
   Screen screen{};                // of `out`
   const char* failure = "error";  // the word of Fail; "note" if the command still succeeds
+  std::string* errors = nullptr;  // if set, Fail adds a line with each message
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
   // failed, and what to do.

@@ -31,34 +31,42 @@ enum class ExitCode : int {
 
 struct ExitCodeMeaning {
   ExitCode code;
+  std::string_view name;  // the `code` of an error under --json
   std::string_view meaning;
 };
 
 // For `decentctl --help`.
 inline constexpr std::array<ExitCodeMeaning, 20> kExitCodeMeanings = {{
-    {ExitCode::kOk, "success; the round is decided, or the proof is valid"},
-    {ExitCode::kError, "local error: a file, the disk, or a bug"},
-    {ExitCode::kFailedAsAgreed,
+    {ExitCode::kOk, "ok", "success; the round is decided, or the proof is valid"},
+    {ExitCode::kError, "local_error", "local error: a file, the disk, or a bug"},
+    {ExitCode::kFailedAsAgreed, "round_failed",
      "the council agreed that the round failed: too few answers or score sheets; hook: blocked"},
-    {ExitCode::kTimedOut, "timeout; the round continues"},
-    {ExitCode::kRefused, "the node rejected the request: API key, limits, or expired question"},
-    {ExitCode::kUnreachable, "no node is reachable"},
-    {ExitCode::kProofInvalid, "the proof or evidence is invalid"},
-    {ExitCode::kNotAuthenticated, "the proof is valid, but no trusted roster was given"},
-    {ExitCode::kNotFound, "round or evidence not found"},
-    {ExitCode::kGivenUp, "all nodes abandoned the round without a decision"},
-    {ExitCode::kWinnerFell,
+    {ExitCode::kTimedOut, "timeout", "timeout; the round continues"},
+    {ExitCode::kRefused, "rejected",
+     "the node rejected the request: API key, limits, or expired question"},
+    {ExitCode::kUnreachable, "unreachable", "no node is reachable"},
+    {ExitCode::kProofInvalid, "invalid_proof", "the proof or evidence is invalid"},
+    {ExitCode::kNotAuthenticated, "not_authenticated",
+     "the proof is valid, but no trusted roster was given"},
+    {ExitCode::kNotFound, "not_found", "round or evidence not found"},
+    {ExitCode::kGivenUp, "abandoned", "all nodes abandoned the round without a decision"},
+    {ExitCode::kWinnerFell, "drill_failed",
      "drill: faulty nodes within the roster's limit changed or prevented a decision"},
-    {ExitCode::kBelowMinimum, "judge: the best answer is below --min-score, or was not read whole"},
-    {ExitCode::kCallWithheld, "ask: the winning tool call is withheld"},
-    {ExitCode::kLowConfidence, "ask: the judges refuse the answer, or it is below --min-confidence"},
-    {ExitCode::kRewritten, "audit: a log was rewritten, or reset since the saved checkpoints"},
-    {ExitCode::kRowsFailed, "batch: the output is written, but some rows have an error"},
-    {ExitCode::kFindings, "review, check: an unfolded finding or the outcome reaches --fail-on"},
-    {ExitCode::kReviewIncomplete,
+    {ExitCode::kBelowMinimum, "below_min_score",
+     "judge: the best answer is below --min-score, or was not read whole"},
+    {ExitCode::kCallWithheld, "call_withheld", "ask: the winning tool call is withheld"},
+    {ExitCode::kLowConfidence, "low_confidence",
+     "ask: the judges refuse the answer, or it is below --min-confidence"},
+    {ExitCode::kRewritten, "log_rewritten",
+     "audit: a log was rewritten, or reset since the saved checkpoints"},
+    {ExitCode::kRowsFailed, "rows_failed",
+     "batch: the output is written, but some rows have an error"},
+    {ExitCode::kFindings, "findings",
+     "review, check: an unfolded finding or the outcome reaches --fail-on"},
+    {ExitCode::kReviewIncomplete, "incomplete",
      "with --fail-on: a review lacks a member or a part, or a text is not checked"},
-    {ExitCode::kUsage, "invalid command line"},
-    {ExitCode::kConfiguration, "invalid configuration file, roster, card or key"},
+    {ExitCode::kUsage, "usage", "invalid command line"},
+    {ExitCode::kConfiguration, "configuration", "invalid configuration file, roster, card or key"},
 }};
 
 }  // namespace decentd
