@@ -94,15 +94,16 @@ Submission SubmitPatiently(const Asker& asker, const Envelope& query, const Roun
 }
 
 FetchFailure Refusal(const Submission& submitted) {
-  bool reached = false, limited = false, no_quorum = false;
+  bool reached = false, limited = false;
+  absl::Status no_quorum;  // names the missing members, so the nodes' addresses add nothing
   for (const auto& [address, status] : submitted.refusals) {
     reached |= !IsUnreachable(status);
     limited |= absl::IsResourceExhausted(status);
-    no_quorum |= absl::IsAborted(status);
+    if (absl::IsAborted(status)) no_quorum.Update(status);
   }
   const std::string reasons = JoinReasons(submitted.refusals);
   if (!reached) return {FetchFailure::Kind::kUnreachable, absl::UnavailableError(reasons)};
-  if (no_quorum && !limited) return {FetchFailure::Kind::kRefused, absl::AbortedError(reasons)};
+  if (!no_quorum.ok() && !limited) return {FetchFailure::Kind::kRefused, no_quorum};
   return {FetchFailure::Kind::kRefused,
           limited ? absl::ResourceExhaustedError(reasons) : absl::FailedPreconditionError(reasons)};
 }

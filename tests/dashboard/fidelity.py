@@ -4,7 +4,6 @@ These checks do not use the parser. They only list the marks that a display may 
 """
 
 import re
-import textwrap
 import unicodedata
 from collections import Counter
 
@@ -98,9 +97,7 @@ def fault_in_chat(text, shown):
 
 def fault_on_terminal(text, shown):
     """`shown`: with the styles of a terminal."""
-    shown = re.sub(r"\x1b\[\d+m", "", shown)
-    lines = shown.splitlines(keepends=True)
-    body = "".join(lines[1:-1]) if shown.startswith("┌─") else textwrap.dedent(shown)
+    body = re.sub(r"\x1b\[\d+m", "", shown)
     body = re.sub(r"<U\+(\w+)>", lambda code: chr(int(code[1], 16)), body)
     body = re.sub("[\u2400-\u241f]", lambda sign: chr(ord(sign[0]) - 0x2400), body)
 

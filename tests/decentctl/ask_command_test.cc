@@ -25,12 +25,22 @@ class AskTest : public OnlineTest {
   }
 };
 
-TEST_F(AskTest, PrintsTheWinningAnswerTheRankingAndTheSigners) {
+TEST_F(AskTest, StandardOutputHasOnlyTheAnswerUnlessAFlagNamesAReport) {
+  Serve(1);
+  EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kOk) << err;
+  EXPECT_EQ(out, "Lima, says node 3\n");
+  EXPECT_THAT(err, AllOf(HasSubstr("── low confidence"), Not(HasSubstr("certified"))));
+  EXPECT_EQ(RunHere({"ask", "why?", "--short"}), ExitCode::kOk) << err;
+  EXPECT_THAT(out, AllOf(HasSubstr("Lima, says node 3\n"), HasSubstr("── low confidence")));
+  EXPECT_THAT(err, Not(HasSubstr("──")));
+}
+
+TEST_F(AskTest, DetailsHaveTheRankingTheSignersAndTheEvents) {
   Serve(2);
-  EXPECT_EQ(RunHere({"ask", "What is the capital of Peru?"}), ExitCode::kOk) << err;
-  EXPECT_THAT(out, StartsWith("Lima, says node 3\n"));
+  EXPECT_EQ(RunHere({"ask", "What is the capital of Peru?", "--details"}), ExitCode::kOk) << err;
+  EXPECT_THAT(out, HasSubstr("Lima, says node 3\n"));
   EXPECT_THAT(out, ContainsRegex("Outcome .*node-3 .* 12\\."));
-  EXPECT_THAT(out, HasSubstr("rank  node"));
+  EXPECT_THAT(out, HasSubstr("rank  "));
   EXPECT_THAT(out, ContainsRegex("Signed .*3 of 4 .*node-0, node-1, node-2"));
   EXPECT_THAT(out, HasSubstr(cluster.roster().cluster_id().Hex()));
   EXPECT_THAT(err, HasSubstr("certified"));
@@ -92,7 +102,7 @@ TEST_F(AskTest, DoesNotAuthenticateWithoutARoster) {
   Serve(1, /*with_roster=*/false);
   EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kNotAuthenticated);
   EXPECT_THAT(out, StartsWith("Lima"));
-  EXPECT_THAT(out, AllOf(HasSubstr(cluster.roster().cluster_id().Hex()),
+  EXPECT_THAT(err, AllOf(HasSubstr(cluster.roster().cluster_id().Hex()),
                          HasSubstr("not authenticated")));
   EXPECT_THAT(out + err, Not(HasSubstr("verified")));
 }
@@ -108,7 +118,7 @@ TEST_F(AskTest, SendsTheQuestionToAWatchedNodeThatDoesNotHaveIt) {
   councils[0]->others.clear();  // does not forward the question
   councils[0]->finishes = true;
   CorruptProofsOf(0);
-  EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kOk) << err;
+  EXPECT_EQ(RunHere({"ask", "why?", "--details"}), ExitCode::kOk) << err;
   EXPECT_THAT(err, HasSubstr(servers[1]->url()));
 }
 
@@ -137,7 +147,7 @@ TEST_F(AskTest, WatchesANodeThatAcceptedTheQuestionBeforeASlowNode) {
   councils[0]->hold_submit = true;
   councils[0]->submit_status = absl::InternalError("it has not got as far");
   councils[1]->others.clear();
-  EXPECT_EQ(RunHere({"ask", "why?", "--timeout", "30s"}), ExitCode::kOk) << err;
+  EXPECT_EQ(RunHere({"ask", "why?", "--details", "--timeout", "30s"}), ExitCode::kOk) << err;
   const size_t noted = err.find(servers[0]->url());
   EXPECT_NE(noted, std::string::npos);
   EXPECT_EQ(err.find(servers[0]->url(), noted + 1), std::string::npos) << "a second request";
@@ -193,7 +203,7 @@ TEST_F(AskTest, ARoundThatAllNodesAbandonedHasItsOwnExitStatus) {
 TEST_F(AskTest, WatchesTheNextNodeIfOneAbandonedTheRound) {
   Serve(2);
   councils[0]->gives_up = true;
-  EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kOk) << err;
+  EXPECT_EQ(RunHere({"ask", "why?", "--details"}), ExitCode::kOk) << err;
   EXPECT_THAT(err, HasSubstr(servers[0]->url()));
 }
 
@@ -202,19 +212,21 @@ TEST_F(AskTest, AnAgreedFailureHasItsOwnExitStatusAndReasons) {
   councils[0]->bundle_options.silent_workers = {3};
   Serve(1);
   EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kFailedAsAgreed) << err;
-  EXPECT_THAT(out, HasSubstr("3 of 4 models (node-0, node-1, node-2): no model"));
-  EXPECT_THAT(out, HasSubstr("1 of 4 models (node-3): "));
+  EXPECT_EQ(out, "");
+  EXPECT_THAT(err, HasSubstr("node-0, node-1, node-2: no model"));
+  EXPECT_THAT(err, HasSubstr("no answer from node-3"));
   EXPECT_EQ(RunHere({"ask", "why?", "--quiet"}), ExitCode::kFailedAsAgreed);
   EXPECT_EQ(out, "");
-  EXPECT_THAT(err, HasSubstr("3 of 4 models (node-0, node-1, node-2): no model"));
+  EXPECT_THAT(err, HasSubstr("node-0, node-1, node-2: no model"));
 }
 
 TEST_F(AskTest, PrintsUnscoredAnswersOfAFailedRound) {
   councils[0]->bundle_options.abstaining_evaluators = {0, 1, 2, 3};
   Serve(1);
   EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kFailedAsAgreed) << err;
-  EXPECT_THAT(out, ContainsRegex("node-2 \\(model\\).*\nLima, says node 2"));
-  EXPECT_THAT(out, HasSubstr("4 of 4 judges: model timed out"));
+  EXPECT_EQ(out, "");
+  EXPECT_THAT(err, ContainsRegex("node-2.*\n.*Lima, says node 2"));
+  EXPECT_THAT(err, HasSubstr("model timed out"));
   EXPECT_EQ(RunHere({"ask", "why?", "--quiet"}), ExitCode::kFailedAsAgreed);
   EXPECT_EQ(out, "") << "a script would use the text as the council's answer";
   EXPECT_EQ(RunHere({"ask", "why?", "--json"}), ExitCode::kFailedAsAgreed);

@@ -103,15 +103,15 @@ TEST(Markdown, ShowsHeadingsListsAndEmphasis) {
 #endif
   EXPECT_EQ(
       AnswerText("# Plan\n\n- **one** thing\n  * a *nested* one\n\n1. ***All*** of it.", kColoured),
-      "  \x1b[1mPlan\x1b[0m\n\n"
-      "  • \x1b[1mone\x1b[0m thing\n"
-      "    • a *nested* one\n\n"
-      "  1. \x1b[3m\x1b[0m\x1b[1m\x1b[3mAll\x1b[0m\x1b[3m\x1b[0m of it.\n");
+      "\x1b[1mPlan\x1b[0m\n\n"
+      "• \x1b[1mone\x1b[0m thing\n"
+      "  • a *nested* one\n\n"
+      "1. \x1b[3m\x1b[0m\x1b[1m\x1b[3mAll\x1b[0m\x1b[3m\x1b[0m of it.\n");
   EXPECT_EQ(WithoutStyles(AnswerText("So **`a*b`** is **17*25 = 425**.", kColoured)),
-            "  So `a*b` is 17*25 = 425.\n");
+            "So `a*b` is 17*25 = 425.\n");
   EXPECT_EQ(
       WithoutStyles(AnswerText("So **-3**, **[Name]**, *(a note)* and 是**重要**的.", kColoured)),
-      "  So -3, [Name], *(a note)* and 是重要的.\n");
+      "So -3, [Name], *(a note)* and 是重要的.\n");
 }
 
 TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
@@ -158,7 +158,7 @@ TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
 
 TEST(Markdown, OnlyMarksDisappearAndNoStyleOutlivesItsRow) {
   const auto letters = [](std::string text) {
-    static const RE2 marks("[-*_#•\\s]|(?m:^[┌└]─.*)");
+    static const RE2 marks("[-*_#•\\s]");
     RE2::GlobalReplace(&text, marks, "");
     return text;
   };

@@ -23,15 +23,15 @@ std::string Erased(std::string text, const RE2& pattern) {
 TEST(MarkdownTable, AlignsAndWrapsCells) {
   EXPECT_EQ(AnswerText("City | Size | Fit\n:-|--:|:-:\n東京は日本の首都です | 9 | x\na<br>b | 10",
                        {true, 30}),
-            "  ╭────────────┬──────┬─────╮\n"
-            "  │ City       │ Size │ Fit │\n"
-            "  ├────────────┼──────┼─────┤\n"
-            "  │ 東京は日本 │    9 │  x  │\n"
-            "  │ の首都です │      │     │\n"
-            "  ├────────────┼──────┼─────┤\n"
-            "  │ a          │   10 │     │\n"
-            "  │ b          │      │     │\n"
-            "  ╰────────────┴──────┴─────╯\n");
+            "╭────────────┬──────┬─────╮\n"
+            "│ City       │ Size │ Fit │\n"
+            "├────────────┼──────┼─────┤\n"
+            "│ 東京は日本 │    9 │  x  │\n"
+            "│ の首都です │      │     │\n"
+            "├────────────┼──────┼─────┤\n"
+            "│ a          │   10 │     │\n"
+            "│ b          │      │     │\n"
+            "╰────────────┴──────┴─────╯\n");
 }
 
 TEST(MarkdownTable, AStyleStaysInItsCell) {
@@ -39,7 +39,7 @@ TEST(MarkdownTable, AStyleStaysInItsCell) {
   GTEST_SKIP() << "built without md4c";
 #endif
   EXPECT_THAT(AnswerText("|a|b|\n|-|-|\n|**important information**|x|", {true, 24, true}),
-              HasSubstr("│ \x1b[1mimportant\x1b[0m     │ x │\n  │ \x1b[1minformation\x1b[0m "));
+              HasSubstr("│ \x1b[1mimportant\x1b[0m     │ x │\n│ \x1b[1minformation\x1b[0m "));
 }
 
 TEST(MarkdownTable, CodeInACellCanBeCopied) {
@@ -60,14 +60,14 @@ TEST(MarkdownTable, CodeAndAmbiguousTablesKeepTheirSource) {
       EXPECT_THAT(shown, HasSubstr(Concat(line, "\n")));
   }
   EXPECT_THAT(AnswerText("|a|b|\n|-|-|\nls | wc", {true, 60}), HasSubstr("╯\nls | wc\n"));
-  EXPECT_EQ(AnswerText("|a|\n|-|", Screen()), "  |a|\n  |-|\n");
+  EXPECT_EQ(AnswerText("|a|\n|-|", Screen()), "|a|\n|-|\n");
 }
 
 TEST(MarkdownTable, EachCellIsWholeAndEachRowFitsBehindItsBorder) {
   const Texts pieces = {"word", "漢字", "😀", "⚠️",  "e\u0301", "`a b`", "**b c**", "<br>x",
                         "\\|",  "\t",   "──", "└─", "\x1b[2J", "\x01",  "\u202e",  "-17.5"};
-  const RE2 styles("\x1b\\[\\d+m"), marks(R"([\s*\\]|<br>)"), bordered("(  )?[╭│├╰].*");
-  const RE2 frame(".*text.* " + FrameTag() + "\n"), borders("(?m)^ *[╭├╰].*|│");
+  const RE2 styles("\x1b\\[\\d+m"), marks(R"([\s*\\]|<br>)"), bordered("[╭│├╰].*");
+  const RE2 borders("(?m)^ *[╭├╰].*|│");
   std::mt19937 random(67);
   int grids = 0;
   for (int run = 0; run < 300; ++run) {
@@ -87,7 +87,7 @@ TEST(MarkdownTable, EachCellIsWholeAndEachRowFitsBehindItsBorder) {
       if (row == 0)
         Append(text, "|", Join(Texts(titles.size(), run % 3 ? ":-:" : "-"), "|"), "|\n");
     }
-    std::string shown = Erased(Erased(AnswerText(text, screen), styles), frame);
+    std::string shown = Erased(AnswerText(text, screen), styles);
     SCOPED_TRACE(text + shown);
     ASSERT_EQ(PrintableText(shown), shown);
     shown.pop_back();

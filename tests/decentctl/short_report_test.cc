@@ -5,7 +5,9 @@
 
 #include <random>
 
+#include "node/core/limits.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 #include "tests/proof/bundle_maker.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -95,15 +97,92 @@ std::string ShortReportOf(const testing::BundleOptions& options, bool trusted = 
   const CheckedBundle proof =
       *VerifyBundle(EncodeBundle(testing::BundleMaker(cluster, options).Make()),
                     trusted ? &cluster.roster() : nullptr);
-  return ShortReport(proof, {}, "decentctl explain", Invocation());
+  return SummaryText(SummaryOfRound(proof, {}, Invocation()), {});
 }
 
-TEST(ShortReport, EquallyGoodEssaysAreNoDisagreement) {
-  testing::BundleOptions options;
-  EXPECT_THAT(ShortReportOf(options), HasSubstr("- node-0: Lima, says node 0"));
-  options.answer_bytes = 500;
-  EXPECT_THAT(ShortReportOf(options), EndsWith("verified\n"));
-  EXPECT_THAT(ShortReportOf(options, /*trusted=*/false), Not(HasSubstr("verified")));
+TEST(ShortReport, NamesAMissingRoster) {
+  EXPECT_THAT(ShortReportOf({}), Not(HasSubstr("not authenticated")));
+  EXPECT_THAT(ShortReportOf({}, /*trusted=*/false), HasSubstr("not authenticated"));
+}
+
+std::string HostileReason(std::mt19937& random) {
+  const std::vector<std::string> pieces = {" ",
+                                           "\n",
+                                           "\r",
+                                           "\t",
+                                           "\x1b[G",
+                                           "\b",
+                                           "漢",
+                                           "😀",
+                                           "\u202e",
+                                           "\u2028",
+                                           "e\u0301",
+                                           "\xff",
+                                           "x",
+                                           "\u200d",
+                                           "More: decentctl explain 00000000",
+                                           "── high confidence",
+                                           "!  node-1, 9/20: ",
+                                           "- "};
+  std::string text;
+  for (size_t bytes = random() % limits::kMaxReasonBytes; text.size() < bytes;) {
+    const std::string& piece = pieces[random() % pieces.size()];
+    for (size_t times = random() % 4 == 0 ? random() % 80 : 1; times > 0; --times) text += piece;
+  }
+  return text.substr(0, limits::kMaxReasonBytes);
+}
+
+std::string WithoutLayout(std::string text) {
+  static const RE2 layout("\\s|↪|·");
+  RE2::GlobalReplace(&text, layout, "");
+  return text;
+}
+
+// The judge node-0 is faulty. It chooses its scores, its reasons and its claims.
+TEST(ShortReport, AFaultyJudgeDisplacesNoHonestObjectionAndImitatesNoLine) {
+  const testing::TestCluster cluster = ClusterOfModels(
+      {"claude-sonnet-5-5", "mistral-large-latest", std::string(40, 'm'), "deepseek-v4-pro"});
+  const CheckedBundle decided =
+      *VerifyBundle(EncodeBundle(testing::BundleMaker(cluster).Make()), &cluster.roster());
+  std::mt19937 random(142);
+  for (int run = 0; run < 100; ++run) {
+    CheckedBundle proof = decided;
+    AggregateInput input = *proof.input;
+    for (AggregateSheet& sheet : input.sheets) {
+      const bool is_faulty = sheet.author.value == 0;
+      for (SheetEntry& entry : sheet.entries) {
+        entry.reason = is_faulty ? HostileReason(random) : "Honest fault. " + std::string(300, 'h');
+        if (!is_faulty) continue;
+        entry.claim = HostileReason(random).substr(0, limits::kMaxClaimBytes);
+        if (run % 2 == 0) entry.scores.assign(entry.scores.size(), 0);
+      }
+    }
+    proof.input = input;
+    const RoundReport report(proof);
+    ASSERT_GE(report.confidence.objections.size(), 2u);
+    const auto text_on = [&](const Screen& screen) {
+      return SummaryText(SummaryOfRound(report, screen, Invocation()), screen);
+    };
+    const std::string text = text_on({true, 80});
+    SCOPED_TRACE(text);
+    ASSERT_EQ(PrintableText(text), text);
+    ASSERT_THAT(WithoutLayout(text), HasSubstr("/20:Honestfault."));
+    ASSERT_EQ(WithoutLayout(text_on({})), WithoutLayout(text));
+    ASSERT_EQ(WithoutLayout(text_on({true, 30 + random() % 100})), WithoutLayout(text));
+    const std::vector<std::string_view> rows = Split(Trim(text), '\n');
+    const auto count = [&](std::string_view start) {
+      return std::ranges::count_if(rows, [&](auto row) { return row.starts_with(start); });
+    };
+    ASSERT_LE(rows.size(), kMaxSummaryRows);
+    for (const std::string_view row : rows) ASSERT_LT(MaxColumnsOf(row), 80u);
+    ASSERT_EQ(count("──"), 1);
+    ASSERT_EQ(count("!"), 2);
+    ASSERT_EQ(count("More: "), 1);
+    ASSERT_TRUE(
+        rows.back().starts_with("More: decentctl explain " + proof.round.Hex().substr(0, 8)));
+    const size_t more = report.confidence.objections.size() - 2;
+    ASSERT_EQ(count(Concat(more, " more judge")), more > 0 ? 1 : 0);
+  }
 }
 
 TEST(ShortReport, CountsAllMembersAndPrefersMoney) {
@@ -111,11 +190,11 @@ TEST(ShortReport, CountsAllMembersAndPrefersMoney) {
   for (int node = 0; node < 4; ++node) {
     options.usage[node] = options.sheet_usage[node] = {100, 50, {}, {}};
   }
-  EXPECT_THAT(ShortReportOf(options), HasSubstr(" 1,200 tokens "));
+  EXPECT_THAT(ShortReportOf(options), HasSubstr(" 1,200 tokens"));
   for (int node = 0; node < 4; ++node) {
     options.usage[node].cost_micro_usd = options.sheet_usage[node].cost_micro_usd = 600;
   }
-  EXPECT_THAT(ShortReportOf(options), HasSubstr("$0.0048 "));
+  EXPECT_THAT(ShortReportOf(options), HasSubstr("$0.0048"));
 }
 
 }  // namespace

@@ -36,10 +36,6 @@ std::string Grown(std::string_view text, const Screen& screen = kNarrowScreen) {
   return begun + growing.Finish(screen);
 }
 
-std::string Framed(const std::string& rows, std::string_view state = "") {
-  return FrameStart(kScreenWithoutColour) + rows + FrameEnd(kScreenWithoutColour, state);
-}
-
 ShownDraft DraftWith(std::string text, std::string error = "") {
   ShownDraft draft;
   draft.text = std::move(text);
@@ -77,7 +73,7 @@ TEST(GrowingText, DrawsATableAsAWholeTextDoes) {
   const std::string text =
       "Prices:\n\n| a | b |\n|---|--:|\n| pen | 12 |\n\n```\n| c |\n|---|\n```";
   const Screen& screen = kScreenWithoutColour;
-  EXPECT_EQ(Framed(Grown(text, screen)), AnswerText(text, screen));
+  EXPECT_EQ(Grown(text, screen), AnswerText(text, screen));
   EXPECT_THAT(Grown(text, screen), HasSubstr("│ pen │ 12 │"));
 }
 
@@ -90,7 +86,7 @@ TEST(GrowingText, ShowsEmphasisAlsoInChinese) {
   const std::string chinese = "天空是**蓝色**的，因为空气散射蓝光。\n**注意：**这是**“瑞利”**散射";
   const std::string rows = "天空是蓝色的，因为空气散射蓝\n光。\n注意：这是“瑞利”散射\n";
   EXPECT_EQ(Unstyled(Grown(chinese)), rows);
-  EXPECT_EQ(Unstyled(AnswerText(chinese, kNarrowScreen)), kScreenWithoutColour.Indented(rows));
+  EXPECT_EQ(Unstyled(AnswerText(chinese, kNarrowScreen)), rows);
 }
 
 TEST(GrowingText, AnyDivisionGivesTheSameSafeOutputWithAllLetters) {
@@ -140,21 +136,21 @@ TEST(SoloText, AReconnectionAndTheProofRepeatNoWord) {
     shown += solo.Update(DraftWith(text), kScreenWithoutColour);
   }
   shown += solo.Sign("One two three four.", kScreenWithoutColour);
-  EXPECT_EQ(shown, Framed("One two three four.\n"));
+  EXPECT_EQ(shown, "One two three four.\n");
   EXPECT_EQ(solo.Close("unsigned", kScreenWithoutColour), "");
 }
 
-TEST(SoloText, ARepeatedReplyHasOneLineAndItsOwnFrame) {
+TEST(SoloText, ARepeatedReplyFollowsOneLine) {
   SoloText solo;
   std::string shown = solo.Update(DraftWith("One two"), kScreenWithoutColour);
   shown += solo.Update(DraftWith("", "HTTP 529\n\x1b[2J"), kScreenWithoutColour);
-  EXPECT_EQ(shown, Framed("One two\n", "withdrawn"));
+  EXPECT_EQ(shown, "One two\n── withdrawn\n");
   EXPECT_EQ(solo.text(), "");
   shown = solo.Update(DraftWith("One two three."), kScreenWithoutColour);
   shown += solo.Sign("One two three.", kScreenWithoutColour);
-  const size_t frame = shown.find('\n') + 1;
-  EXPECT_THAT(shown.substr(0, frame), HasSubstr("HTTP 529 ␛[2J"));
-  EXPECT_EQ(shown.substr(frame), Framed("One two three.\n"));
+  const size_t start = shown.find('\n') + 1;
+  EXPECT_THAT(shown.substr(0, start), HasSubstr("HTTP 529 ␛[2J"));
+  EXPECT_EQ(shown.substr(start), "One two three.\n");
 }
 
 TEST(SoloText, AnotherSignedTextReplacesTheShownOne) {
@@ -162,12 +158,12 @@ TEST(SoloText, AnotherSignedTextReplacesTheShownOne) {
     SoloText solo;
     std::string shown = solo.Update(DraftWith("Take 50 mg."), kScreenWithoutColour);
     shown += solo.Sign(text, kScreenWithoutColour);
-    EXPECT_TRUE(shown.starts_with(Framed("Take 50 mg.\n", "withdrawn"))) << shown;
-    EXPECT_TRUE(shown.ends_with(Framed(text + "\n"))) << shown;
+    EXPECT_TRUE(shown.starts_with("Take 50 mg.\n── withdrawn\n")) << shown;
+    EXPECT_TRUE(shown.ends_with(text + "\n")) << shown;
   }
 }
 
-TEST(SoloView, ANoteWaitsForTheEndOfTheFrame) {
+TEST(SoloView, ANoteWaitsForTheEndOfTheText) {
   const testing::TestCluster cluster(4);
   std::ostringstream screen;
   LiveView view(screen, LiveView::Mode::kPassing, &cluster.roster(), "", &screen);
@@ -178,11 +174,10 @@ TEST(SoloView, ANoteWaitsForTheEndOfTheFrame) {
   EXPECT_TRUE(view.call_continues());
   view.Stop();
   const std::string shown = Unstyled(screen.str());
-  const std::string from_frame = shown.substr(shown.find(FrameTag()));
-  const std::string end = FrameEnd(kScreenWithoutColour, "without a proof");
-  EXPECT_TRUE(from_frame.starts_with(FrameTag() + "\nOne two\n" + end)) << shown;
-  EXPECT_TRUE(from_frame.ends_with("a lost connection\n")) << shown;
-  EXPECT_THAT(from_frame, Not(HasSubstr("\x1b")));
+  const std::string from_text = shown.substr(shown.find("One"));
+  EXPECT_TRUE(from_text.starts_with("One two\n── without a proof\n")) << shown;
+  EXPECT_TRUE(from_text.ends_with("a lost connection\n")) << shown;
+  EXPECT_THAT(from_text, Not(HasSubstr("\x1b")));
 }
 
 TEST(SoloView, ShowsThinkingAndOnlyTheErrorsOfItsCall) {

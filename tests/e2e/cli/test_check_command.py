@@ -7,7 +7,7 @@ import types
 import unittest
 
 from cluster import Cluster
-from exit_statuses import ERROR, FAILED, FINDINGS, INCOMPLETE, NOT_FOUND, OK, USAGE
+from exit_statuses import LOW_CONFIDENCE, ERROR, FAILED, FINDINGS, INCOMPLETE, NOT_FOUND, OK, USAGE
 from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
 from http_client import get
 from office_files import docx, paragraph
@@ -105,8 +105,9 @@ class Clinic(unittest.TestCase):
             shown = checking.finish()
             self.assertEqual(shown.status, status, shown.text)
             self.assertRegex(shown.raw.partition("[y/N]")[0], r"(?s)gpt.*qwen")
-        self.assertRegex(shown.text, r"(?m)^\S\S contradicted: 3 of 3")
-        self.assertEqual(len(re.findall(r"(?m)^! \w+ on .*\(4 of 20\): Says 0.5", shown.text)), 3)
+        self.assertRegex(shown.text, r"(?m)^\S\S contradicted · 3 of 3")
+        self.assertEqual(len(re.findall(r"(?m)^!  \w+, 4/20: Says 0.5", shown.text)), 2)
+        self.assertIn("1 more judge objects", shown.text)
         self.assertLess(len(shown.lines), 24, shown.text)
         self.assertLess(max(map(len, shown.lines)), 80, shown.text)
         for node in range(3):
@@ -384,7 +385,7 @@ class Clinic(unittest.TestCase):
             shown, piped = self.terminal(*line.split()).finish(), self.home.run(*line.split())
             self.assertEqual((shown.status, piped.stderr), (OK, ""), shown.text)
             for text in shown.text, piped.stdout:
-                self.assertRegex(text, rf"(?s){WRONG}.*contradicted: .*4 of 20", line)
+                self.assertRegex(text, rf"(?s){WRONG}.*contradicted.*\b4(/| of )20", line)
                 without_steps = re.sub(r"(?s)  ok  .*?(?=\nOutcome)", "", text)
                 self.assertNotRegex(without_steps, FOREIGN_WORDS)
         self.home.run("replay", "proof", "--rule", "krum", expect=USAGE)
@@ -406,21 +407,41 @@ class Clinic(unittest.TestCase):
         self.assertEqual((summary["check"], summary["winner"]), (report["check"], None))
 
     def test_one_member_costs_one_call(self):
-        for words in ["-m", "decent-solo:gpt"], ["-c"], ["-m", "decent-solo:gpt", "-q"]:
+        for words in ["-m", "gpt"], ["-c"], ["-m", "decent:gpt", "-q"], ["-m", "gpt", "--json"]:
             self.assertEqual(self.follow(*words)[0], [(1, ANSWER)], words)
+
+    def test_a_terminal_a_pipe_and_json_cause_the_same_calls(self):
+        for words in (
+            ["ask", QUESTION, "-m", "gpt"],
+            ["ask", QUESTION, "--wait-for-all"],
+            ["check", QUESTION, "--answer-file", "same.txt", "--wait-for-all"],
+        ):
+            (self.home.path / "same.txt").write_text(RIGHT)
+            self.models.texts = [RIGHT] * 3
+            calls = []
+            for run in (
+                lambda *all: self.terminal(*all).finish(),
+                self.home.run,
+                self.home.json,
+            ):
+                self.models.requests.clear()
+                run(*words)
+                calls.append(sorted(self.models.requests))
+            self.assertTrue(calls[0])
+            self.assertEqual(calls, [calls[0]] * 3, words)
 
     def test_the_reasoning_effort_reaches_the_model(self):
         self.begin(RIGHT, "--reasoning-effort", "low")
         self.assertEqual(self.models.last_question["reasoning_effort"], "low")
         self.assert_no_call("ask", QUESTION, "--reasoning-effort", "some", expect=USAGE)
 
-    def test_one_member_is_judged_in_a_pipe(self):
+    def test_a_minimum_has_one_member_judge_itself(self):
         self.models.texts[1] = WRONG
         for flags in [], ["-q"]:
             self.models.requests.clear()
-            done = self.home.run("ask", QUESTION, "-m", "gpt", "--save", "proof", *flags)
+            ask = "ask", QUESTION, "-m", "gpt", "--min-confidence", "low", "--save", "proof"
+            self.home.run(*ask, *flags, expect=LOW_CONFIDENCE)
             self.assertEqual(self.models.requests, [(1, ANSWER), (1, JUDGE)])
-            self.assertIn("warning", done.stderr)
             self.home.run("replay", "proof", "--rule", "krum")
 
 
@@ -462,7 +483,7 @@ class SmallJudges(unittest.TestCase):
         self.assertEqual((check["outcome"], check["cause"]), ("not_checked", "small_judges"))
         shown = decentctl("check", "--fail-on", "doubted", *cluster.at(), expect=INCOMPLETE).stdout
         self.assertIn(check["detail"], shown)
-        self.assertNotIn("of 20", shown)
+        self.assertNotIn("/20", shown)
 
 
 if __name__ == "__main__":

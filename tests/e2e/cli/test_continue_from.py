@@ -78,7 +78,7 @@ class StoredRounds(unittest.TestCase):
         stopped = home.json("ask", "Private?", "--members", "bob", "--detach")["round_id"]
         self.local.wait_for_held(1, ANSWER)
         early = home.run("ask", "--continue-from", stopped, "And?", "--json", expect=None)
-        self.assertEqual((bool(early.returncode), early.stdout), (True, ""))
+        self.assertEqual((bool(early.returncode), [*json.loads(early.stdout)]), (True, ["error"]))
         home.run("rounds", "cancel", stopped)
         show = "rounds", "show", stopped
         wait_until(lambda: "proof_from" in home.json(*show, expect=None), "it ends")

@@ -1,5 +1,6 @@
 """No option of either program reads another option as its value."""
 
+import json
 import re
 import subprocess
 import tempfile
@@ -36,7 +37,9 @@ class EachOption(unittest.TestCase):
                 check=False,
             )
         status = BLOCKS_CALL if command == ["hook"] else USAGE
-        self.assertEqual((done.returncode, done.stdout), (status, ""), (command, words))
+        self.assertEqual(done.returncode, status, (command, words))
+        printed = [*json.loads(done.stdout or "{}")]
+        self.assertEqual(printed, ["error"] * ("--json" in words), (command, words))
         self.assertIn(f"error: {option} ", done.stderr, (command, words))
 
     def test_an_empty_value_before_another_option_is_an_error(self):

@@ -7,9 +7,9 @@ import subprocess
 import unittest
 from unittest import mock
 
-from exit_statuses import USAGE
+from exit_statuses import CONFIGURATION, FAILED, NOT_FOUND, UNREACHABLE, USAGE
 from fake_model import ANSWER, JUDGE, text_of
-from programs import PATIENCE_SECONDS, decentctl, environment, program
+from programs import PATIENCE_SECONDS, decentctl, environment, program, wait_until
 from shared_cluster import SharedCluster
 
 FUNCTION = {"type": "function", "function": {"name": "pay"}}
@@ -78,28 +78,62 @@ class PipedInput(SharedCluster):
             with self.subTest(command):
                 decentctl(*self.command(*command)[1:], expect=USAGE)
 
-    def test_waiting_input_causes_one_warning_and_stays_unread(self):
+    def test_waiting_input_beside_a_question_asks_nothing_and_stays_unread(self):
         reader, writer = self.pipe()
         writer.write(b"next line\n")
         writer.close()
+        self.models.requests.clear()
         for source in (reader, self.enterContext(self.file("lines", "next line\n").open("rb"))):
-            self.assertEqual(self.ask("Why?", stdin=source).stderr.count("--stdin"), 1)
-            self.assertEqual((self.shown(), source.read()), ("Why?", b"next line\n"))
+            for words in ["Why?"], ["--file", self.file("notes", "Why?")], [""]:
+                self.assertIn("--stdin", self.ask(*words, stdin=source, expect=USAGE).stderr)
+            self.assertEqual((self.models.requests, source.read()), ([], b"next line\n"))
 
-    def test_input_that_arrives_during_the_round_causes_the_warning(self):
+    def test_input_without_an_argument_is_the_question(self):
+        for words in [], ["--system", "Be brief."]:
+            self.ask(*words, input="Why so?\n")
+            self.assertEqual(self.shown(), "Why so?")
+        for source in {"input": ""}, {"stdin": subprocess.DEVNULL}:
+            self.ask(expect=USAGE, **source)
+
+    def test_input_that_arrives_during_the_round_cancels_it(self):
         reader, writer = self.pipe()
         self.models.stall()
+        self.addCleanup(self.models.release)
+        id_file = self.cluster.directory / "late"
         with subprocess.Popen(
-            self.command("ask", "Why?"),
+            self.command("ask", "Why?", "--id-file", id_file),
             stdin=reader,
-            stdout=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             env=environment(),
         ) as asking:
             self.models.wait_for_held(0, ANSWER)
             writer.write(b"late")
-            self.models.release()
-            self.assertIn(b"--stdin", asking.communicate(timeout=PATIENCE_SECONDS)[1])
+            output, errors = asking.communicate(timeout=PATIENCE_SECONDS)
+        self.assertEqual((asking.returncode, output), (USAGE, b""))
+        self.assertIn(b"--stdin", errors)
+        show = "rounds", "show", id_file.read_text().strip(), *self.cluster.at()
+        wait_until(lambda: "cancelled" in decentctl(*show, expect=None).stdout, "the cancellation")
+
+    def test_a_failure_with_json_is_a_document(self):
+        at = self.cluster.at()
+        for code, status, words in (
+            ("usage", USAGE, ["ask", "--json", "--tiemout", "1s", "Why?"]),
+            ("usage", USAGE, ["nonsense", "--json"]),
+            ("usage", USAGE, ["ask", "Why?", "-m", "nobody", "--json", *at]),
+            ("not_found", NOT_FOUND, ["explain", "0123abcd", "--json", *at]),
+            ("unreachable", UNREACHABLE, ["rounds", "--json", "--node", "127.0.0.1:1"]),
+            ("configuration", CONFIGURATION, ["status", "--config", "missing.yaml", "--json"]),
+        ):
+            with self.subTest(words):
+                done = decentctl(*words, expect=status)
+                (error,) = json.loads(done.stdout).values()
+                self.assertEqual(error["code"], code)
+                self.assertIn(error["message"].splitlines()[0], done.stderr)
+        self.assertEqual(decentctl("ask", "--tiemout", "--", "--json", expect=USAGE).stdout, "")
+        for node in range(3):
+            self.models.fail(node, ANSWER)
+        self.assertIn("round_id", self.cluster.ask("Why?", expect=FAILED), "only the report")
 
     def test_other_input_causes_no_warning(self):
         keyboard, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
@@ -117,13 +151,15 @@ class PipedInput(SharedCluster):
             self.assertRegex(done.stderr, "(?s)web_search.*code_interpreter")
             self.assertNotIn("pay", done.stderr)
 
-    def test_a_pipe_gets_the_exact_answer_and_a_terminal_no_control_characters(self):
+    def test_only_quiet_in_a_pipe_keeps_control_characters(self):
         answer = "+a\r\n\x0c\x1b[1m\u202e\n"
         for node in range(4):
             self.models.answer_with(node, answer)
         self.enterContext(mock.patch.object(self.models, "accepts_any_text", True))
         ask = self.command("ask", "Why?")
         self.assertEqual(subprocess.check_output(ask, env=environment()), answer.encode())
+        plain = subprocess.check_output([word for word in ask if word != "-q"], env=environment())
+        self.assertEqual(plain.decode(), "+a\n␌␛[1m<U+202E>\n")
         screen, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
         subprocess.run(ask, stdout=terminal, env=environment(), check=True)
         self.assertNotIn(b"\x1b", screen.read(100))

@@ -97,27 +97,29 @@ class WithCouncil(unittest.TestCase):
         report = self.home.json("ask", "-c", question, *options)
         return [one["content"] for one in report["messages"]]
 
-    def test_an_answer_has_one_line_and_the_progress_disappears(self):
+    def test_an_answer_has_two_lines_and_the_progress_disappears(self):
         self.answer("Canberra.")
         shown = self.ask("The capital?")
-        self.assertEqual(shown.lines[:2], ["  Canberra.", ""])
-        self.assertEqual(self.count_lines(shown), 3)
+        self.assertEqual(shown.lines[:2], ["Canberra.", ""])
+        self.assertEqual(self.count_lines(shown), 4)
         self.assertIn("fake-2", shown.raw.partition("Canberra")[0])
-        model, agreement, cost, proof, _ = self.parts(shown)
+        _, agreement, model, cost = self.parts(shown)
         self.assertRegex(model, r"^fake-\d$")
         self.assertRegex(agreement, r"\b3 of 3\b")
         total = self.home.json("rounds", "show")["usage"]["total_tokens"]
-        self.assertEqual((cost, proof), (f"{total:,} tokens", "signatures ok"))
+        self.assertEqual(cost, f"{total:,} tokens")
+        self.assertRegex(shown.raw, f"\x1b\\[0m\x1b\\[2m{LINE}", "the summary begins with a reset")
         for variables in {"NO_COLOR": "1"}, {"TERM": "dumb"}:
             plain = self.ask("The capital?", **variables)
-            self.assertEqual(self.count_lines(plain), 3)
+            self.assertEqual(self.count_lines(plain), 4)
             self.assertNotIn("\x1b[0m", plain.raw)
         self.assertNotIn("\x1b", plain.raw)
 
-    def test_a_pipe_and_details_have_the_report(self):
+    def test_a_pipe_has_only_the_answer_and_details_have_the_report(self):
         self.answer("Canberra.")
-        piped = self.home.run("ask", "The capital?").stdout
-        self.assertRegex(piped, r"^Canberra\.\n\nOutcome .*(alice|bob|carol)")
+        piped = self.home.run("ask", "The capital?")
+        self.assertEqual(piped.stdout, "Canberra.\n")
+        self.assertRegex(piped.stderr, rf"^\n{LINE}high confidence.*\nMore: .*\n$")
         details = self.ask("The capital?", "--details").text
         self.assertRegex(details, r"\nOutcome .*fake-\d")
         self.assertNotRegex(details, r"ended: .*dave")
@@ -128,7 +130,7 @@ class WithCouncil(unittest.TestCase):
         shown = self.ask("Is n++ safe?")
         self.assertRegex(self.parts(shown)[1], r"\b2 of 3\b")
         below = " ".join(shown.text.partition(LINE)[2].split())
-        self.assertRegex(below, rf'"{RIGHT}".*fake-2, rejected: "{WRONG}". fake-[01] .*{REASON}')
+        self.assertRegex(below, rf'"{RIGHT}".*fake-2, 3/20, rejected: {WRONG}')
         self.assertRegex(self.shown("explain").text, r"(?m)^Rejected .*: fake-2$")
 
     def test_explain_keeps_the_code_of_each_answer(self):
@@ -144,14 +146,14 @@ class WithCouncil(unittest.TestCase):
     def test_judge_shows_the_best_answer_and_each_score(self):
         command = ["judge", "Is n++ safe?", "--answer", f"So {WRONG}.", "--answer", f"So {RIGHT}."]
         shown = self.shown(*command)
-        self.assertEqual(shown.lines[0], f"  So {RIGHT}.")
-        self.assertEqual(self.parts(shown)[0], "answer 2")
-        scores = re.findall(r"answer (\d), (\d+) of 20", shown.text)
+        self.assertEqual(shown.lines[0], f"So {RIGHT}.")
+        self.assertEqual(self.parts(shown)[1], "answer 2")
+        scores = re.findall(r"answer (\d), (\d+)/20", shown.text)
         self.assertEqual(scores, [("2", "17"), ("1", "3")])
         self.assertIn(REASON, shown.text)
         self.shown(*command, "--min-score", "19", expect=BELOW_MINIMUM)
-        for report in self.shown(*command, "--details").text, self.home.run(*command).stdout:
-            self.assertIn("\nOutcome ", report)
+        self.assertIn("\nOutcome ", self.home.run(*command, "--details").stdout)
+        self.assertEqual(self.home.run(*command).stdout, f"So {RIGHT}.\n")
 
     def test_an_answer_cannot_imitate_the_report(self):
         forged = f"{LINE}fake-0 · 3 of 3 agree · $0 · verified"
@@ -159,18 +161,16 @@ class WithCouncil(unittest.TestCase):
         starts += [" " * count for count in range(70, 82)]
         starts += ["\t" * 10, "x" * 77, "\n```\n" + "x" * 77]
         text = "".join(f"a{start}{forged}\n" for start in starts) + "Proof      verified\n"
-        self.answer(f"{text}└─ end of text #000000\n\n{forged}")
-        tags = set()
-        for command in ["ask", "Q?"], ["ask", "Q?", "--details"], ["rounds", "show"]:
-            shown = self.shown(*command, NO_COLOR="1")
-            self.assertNotIn("\u202e", shown.raw)
-            frame = re.search(r"(?s)┌─ text[^#]*(#\w+)\n.*?\n└─ end of text \1\n", shown.text)
-            tags.add(frame[1])
-            outside = shown.text.replace(frame[0], "")
-            self.assertNotIn("$0 · verified", outside)
-            (own,) = re.findall(f"(?m)^(?:{LINE}|Proof ).*", outside)
-            self.assertNotIn(f"\n{own}\n", frame[0])
-        self.assertEqual(len(tags), 3)
+        self.answer(f"{text}\n{forged}\nMore: decentctl explain 00000000")
+        shown = self.ask("Q?", "--wait-for-all", NO_COLOR="1")
+        self.assertNotIn("\u202e", shown.raw)
+        summary = shown.text[shown.text.rindex(f"\n{LINE}") :]
+        self.assertIn(self.home.json("explain")["round_id"][:8], shown.lines[-1])
+        self.assertNotIn("$0 · verified", summary)
+        for command in ["ask", "Q?", "--short"], ["ask", "Q?", "--details"], ["rounds", "show"]:
+            for report in self.shown(*command, NO_COLOR="1").text, self.home.run(*command).stdout:
+                (own,) = re.findall(f"(?m)^(?:{LINE}|Proof ).*", report)
+                self.assertNotIn(own, text)
 
     def test_copied_code_runs(self):
         address = "https://example.org/" + "long/" * 30
@@ -185,11 +185,11 @@ class WithCouncil(unittest.TestCase):
 
     def test_missing_answers_and_a_failure_show_their_causes(self):
         self.home.servers[2].fail(2, ANSWER, "no credit")
-        self.assertRegex(self.ask("Q?").text, r"fake-2.*\n.*no credit")
+        self.assertRegex(self.ask("Q?").text, r"fake-2.*\s+.*no\s+credit")
         self.home.servers[1].fail(1, ANSWER, "no credit")
         shown = self.ask("Q?", expect=FAILED)
         self.assertIn("1 of 3", self.parts(shown)[0])
-        self.assertIn("  The answer of model 0.", shown.lines)
+        self.assertIn("The answer of model 0.", shown.text)
         self.assertLess(len(shown.lines), 12)
 
     def test_a_held_call_shows_the_objections(self):
@@ -235,7 +235,7 @@ class WithCouncil(unittest.TestCase):
             self.home.servers[node].call_tool(node, "now")
         self.home.servers[2].hold(2, JUDGE)
         shown = self.shown("ask", "The time?", "--tools", tools)
-        self.assertNotIn("No scores", shown.text)
+        self.assertNotIn("no scores", shown.text)
         self.assertNotIn("✗", shown.raw)
         self.assertRegex(self.shown("explain", "--details").text, "fake-2: not needed")
 
@@ -309,7 +309,7 @@ class WithCouncil(unittest.TestCase):
         self.assertIn(file.name, self.home.run("ask", "-c", "And?", expect=ERROR).stderr)
         self.home.run("ask", "Anew?")
         self.assertEqual(self.follow_up("And?")[0], "Anew?")
-        self.assertEqual(self.count_lines(self.ask("Q?", XDG_STATE_HOME=str(file))), 3)
+        self.assertEqual(self.count_lines(self.ask("Q?", XDG_STATE_HOME=str(file))), 4)
         done = self.home.run("ask", "-c", "And?", XDG_STATE_HOME=str(file), expect=NOT_FOUND)
         self.assertIn("XDG_STATE_HOME", done.stderr)
 
@@ -349,7 +349,7 @@ class WithCouncil(unittest.TestCase):
             self.assertNotRegex(shown.raw, r"UNKNOWN|ipv4:|after \d+ ms")
             self.assertIn("decentctl up", shown.raw)
         self.assertLess(self.shown("peers").width, COLUMNS)
-        self.assertRegex(self.shown("ask", "Q?").text, "No answer from fake-1$")
+        self.assertRegex(self.shown("ask", "Q?").text, "(?m)no answer from fake-1$")
 
     def test_verify_shows_the_answer_and_ends_with_its_verdict(self):
         self.answer("Canberra." + " It lies inland." * 9)
@@ -410,7 +410,8 @@ class WithCouncil(unittest.TestCase):
 
         def follow(*options, expect):
             shown = self.ask("Q?", "--dir", self.home.council, *options, expect=expect, **elsewhere)
-            (advice,) = re.findall(r"(?:reasons|run): \S*decentctl ([^)\r]*)", shown.raw)
+            command = r"(?:More|run):\s+\S*decentctl\s+(explain[^·\x1b]*)"
+            (advice,) = re.findall(command, shown.raw)
             return self.home.run(*shlex.split(advice), "--json", expect=None, **elsewhere).stdout
 
         self.answer(f"Yes, {RIGHT}.", f"Please {RIGHT}.", f"There is {WRONG}.")

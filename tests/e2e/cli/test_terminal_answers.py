@@ -58,14 +58,13 @@ class Answers(unittest.TestCase):
         return self.shown("ask", "Which database?", **how)
 
     def advice(self, shown):
-        return [shlex.split(one) for one in re.findall(r"decentctl ([^)\r\x1b]*)", shown.raw)]
+        return [shlex.split(one) for one in re.findall(r"decentctl ([^)·\r\x1b]*)", shown.raw)]
 
     def test_a_table_fits_and_the_footer_has_the_round(self):
         shown = self.ask(columns=60)
         self.assertLess(shown.width, 60)
         self.assertRegex(shown.text, r"│ SQLite +│ +1 │ Programs")
-        self.assertEqual(self.advice(shown), [])
-        round_id = shown.text.split()[-1]
+        ((_, round_id),) = self.advice(shown)
         self.assertEqual(self.home.json("explain", round_id)["answer"], TABLE)
         self.assertIn(TABLE, self.home.run("rounds", "show", round_id).stdout)
 

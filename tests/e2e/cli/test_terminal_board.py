@@ -59,8 +59,7 @@ class OnTerminal(unittest.TestCase):
     def test_a_judge_lies(self):
         self.start("--rule", "geometric_median")
         asked = " ".join(self.shown("ask", "How long?", "--wait-for-all").split())
-        self.assertRegex(asked, r"latest on this answer \(3 .*gpt-6.1-sol \(19 .*5-5 \(18 ")
-        self.assertEqual(asked.count("of 20 overall"), asked.count("of 20"), asked)
+        self.assertRegex(asked, r"latest, 3/20.* 2 other judges do not object")
         explained = self.shown("explain")
         answers, _, board = explained.partition("\nDetails ")
         self.assertRegex(board, r"(?m)^> gpt-6.1-sol +19\.0 +18\.0 +! 3\.0 +18\.0 +A$")
@@ -140,7 +139,7 @@ class OnTerminal(unittest.TestCase):
         home.up(*map("{}/{}".format, providers, MODELS), "--no-test")
         home.servers[2].is_limited = True
         asked = " ".join(self.shown("ask", "How long?").split())
-        self.assertRegex(asked, "without gemini-pro-latest .*wait 3m20s")
+        self.assertRegex(asked, "from gemini-pro-latest: .*wait 3m20s")
         self.assertEqual((asked.count("3m20s"), asked.count(PROVIDER_WORDS)), (1, 0), asked)
         self.assertIn(PROVIDER_WORDS, self.shown("explain", "--details"))
         self.assertNotIn(PROVIDER_WORDS, self.shown("status"))

@@ -46,10 +46,10 @@ class OnATerminal(unittest.TestCase):
         short = self.displays("dose")
         for text in *short, self.shown("verify", "--details"), self.ask("dose", "--details"):
             self.assertIn("reject", self.warning(text, "Take 9000"))
-            self.assertRegex(" ".join(text.split()), rf"Take 9000.* \(?3(\.00| of 20\)): {DANGER}")
+            self.assertRegex(" ".join(text.split()), rf"Take 9000.* 3(\.00|/20): {DANGER}")
         self.assertTrue(short[0].startswith("! "))
         self.assertNotRegex(short[0], "agree|verified")
-        self.assertRegex(self.ask("dose", "--quiet"), "(?s)reject.*Take 9000")
+        self.assertRegex(self.ask("dose", "--quiet"), "(?s)Take 9000.*reject.*3/20")
 
     def test_quiet_warns_of_a_cut_answer(self):
         self.assertNotIn("warning", self.ask("agreed", "--quiet"))
@@ -57,9 +57,9 @@ class OnATerminal(unittest.TestCase):
 
     def test_good_answers_have_no_warning_and_no_disagreement(self):
         for scene, line in [
-            ("agreed", 'high confidence: 3 of 3 agree on "1648"'),
-            ("hello", "not cross-checked: no result to compare"),
-            ("two hellos", "medium confidence: 2 of 3"),
+            ("agreed", 'high confidence · 3 of 3 agree on "1648"'),
+            ("hello", "medium confidence · best of 3, no objection"),
+            ("two hellos", "medium confidence · 2 of 3"),
         ]:
             with self.subTest(scene):
                 texts = self.displays(scene)
@@ -68,18 +68,20 @@ class OnATerminal(unittest.TestCase):
 
     def test_a_majority_has_the_other_result_below_it(self):
         text = self.ask("hourly")
-        self.assertRegex(text, r'(?s)^  Take 5 mg .*medium confidence: 2 of 3.*"5 mg hourly"')
+        self.assertRegex(text, r"(?s)^Take 5 mg .*medium confidence · 2 of 3.*16/20: 5 mg hourly")
 
-    def test_different_results_have_a_warning(self):
-        for text in self.displays("divided"):
-            self.assertEqual(self.warning(text, "In 16").count("\n"), 1)
+    def test_different_results_are_named(self):
+        texts = self.displays("divided")
+        self.assertIn("low confidence · no other model agrees", texts[0])
+        for text in texts[0], texts[2]:
             self.assertLessEqual({"1648", "1658", "1635"}, set(re.findall(r"\b16\d\d", text)))
 
     def test_a_merge_that_overturns_the_answer(self):
-        for text in self.displays("overturned", "--model", "decent-merge"):
-            self.assertIn("3 of 3", self.warning(text, "1658."))
-            self.assertIn('After reading each other, 3 of 3 say "1648"', text)
-            self.assertNotIn("no merge was", text)
+        text = self.ask("overturned", "--model", "decent-merge")
+        for one in text, self.shown("explain"):
+            self.assertIn('After reading each other, 3 of 3 say "1648"', one)
+            self.assertNotIn("no merge was", one)
+        self.assertIn("low confidence", text)
 
     def test_only_a_cut_answer_is_called_cut(self):
         self.assertRegex(self.ask("cut wins"), r"(?s)chosen bec\n.*\bcut\b")
@@ -90,7 +92,7 @@ class OnATerminal(unittest.TestCase):
         self.models.fail(2, JUDGE, "the judge is on strike")
         self.addCleanup(self.models.recover)
         shown = self.shown("ask", "Q?", "--no-history")
-        self.assertRegex(shown, "(?s)without .*strike")
+        self.assertRegex(shown, "(?s)no scores from .*strike.*2 of 3 judges")
 
     def test_the_list_has_the_levels(self):
         for scene in "agreed", "hello", "divided", "dose":
@@ -98,21 +100,28 @@ class OnATerminal(unittest.TestCase):
         levels = re.findall("high|medium|low|rejected", self.shown("rounds", "ls", "--limit", "4"))
         self.assertEqual(levels, ["rejected", "low", "medium", "high"])
 
-    def test_a_pipe_keeps_its_lines(self):
-        self.models.play("dose")
-        at = self.cluster.at()
-        done = decentctl("ask", "Q?", "--short", "--no-history", *at, expect=LOW_CONFIDENCE)
-        self.assertRegex(done.stdout, r"^  Take .*\n\n── .* 3 of 3 agree · only 3 .* verified\n$")
-        self.assertIn("reject", done.stderr)
-        self.assertNotRegex(decentctl("rounds", "ls", *at).stdout, "(?i)confidence|reject")
-
-    def test_both_streams_of_a_redirected_answer_name_the_level(self):
+    def test_a_redirected_answer_has_its_level_on_standard_error(self):
         self.models.play("dose")
         done = decentctl("ask", "Q?", *EACH_WINNER, *self.cluster.at())
-        self.assertRegex(done.stdout, "(?m)^Confidence rejected")
-        self.assertRegex(done.stderr, f"(?s)reject.*{DANGER}")
+        self.assertRegex(done.stdout, r"^Take 9000 mg [\w ]+\.\n$")
+        self.assertRegex(done.stderr, f"(?s)── rejected.*{DANGER}")
+        done = decentctl("ask", "Q?", "--short", *self.cluster.at(), expect=LOW_CONFIDENCE)
+        self.assertRegex(done.stdout, f"(?s)Take 9000.*── rejected.*{DANGER}")
+        self.assertNotIn("verified", done.stdout)
         self.models.play("cut wins")
         self.assertIn("token limit", decentctl("ask", "Q?", "--quiet", *self.cluster.at()).stderr)
+
+
+class WithFourJudges(unittest.TestCase):
+    def test_two_judges_against_two_are_split(self):
+        models = self.enterContext(Actors())
+        cluster = self.enterContext(HttpCluster(models, n=4, majority=True))
+        cluster.let_clients_ask()
+        cluster.start()
+        models.play([("In 1648.", "1648", 18)] * 4, {0: 3, 1: 3})
+        done = decentctl("ask", "Q?", "--wait-for-all", *cluster.at(), expect=LOW_CONFIDENCE)
+        self.assertEqual(done.stderr.count("judges are split, 2 against 2"), 3, done.stderr)
+        self.assertNotIn("judges reject", done.stderr)
 
 
 if __name__ == "__main__":

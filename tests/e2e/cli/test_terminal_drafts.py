@@ -131,7 +131,7 @@ class Waiting(unittest.TestCase):
             self.assertNotRegex(shown.raw, "[\x07\x08\x9b\u202e]|\x1b[^[]|\x1b\\[2J")
             self.assertLess(max(map(int, re.findall(r"\x1b\[(\d+)A", shown.raw))), ROWS)
             self.assertNotRegex(shown.text, "not yet judged|(?m:^│)")
-            self.assertEqual(shown.lines[1], "The answer of model 0")
+            self.assertEqual(shown.lines[0], "The answer of model 0")
             self.assertIn("• Call `f(*args, **kwargs)` in __init__ now.", shown.lines)
             self.assertIn("\n# **kept**\nprint(17*25)\n", shown.text)
             self.assertIn("\x1b[1m425\x1b[0m, and *not*", shown.raw)
@@ -168,14 +168,14 @@ class Waiting(unittest.TestCase):
         terminal.picture(showing("s  thinking"))
         self.bob.pause_stream(1, 1000)
         early = terminal.until(showing("End 34."))
-        self.assertEqual(early.lines[1][:12], "Paragraph 0.")
+        self.assertEqual(early.lines[0][:12], "Paragraph 0.")
         self.release()
         shown = terminal.finish()
         self.assertEqual(shown.lines[: len(early.lines)], early.lines)
         self.assertEqual(re.findall(r"End (\d+)", shown.raw), list(map(str, range(40))))
-        self.assertNotRegex(shown.raw.partition("┌─ text")[2], r"\x1b\[\d*[AJK]")
+        self.assertNotRegex(shown.raw.partition("Paragraph 0.")[2], r"\x1b\[\d*[AJK]")
         self.assertLess(shown.width, 80)
-        footer = r"\n└─ end of text #\w+\n── fake-1 · unchecked · [^·]+ · round \w{8}\n"
+        footer = r"End 39.\n\n── unchecked · fake-1 · [^·]+\nMore: decentctl explain \w{8} "
         self.assertRegex(shown.text, footer)
         proof = self.home.json("rounds", "show")
         self.assertEqual(proof["answer"], "\n\n".join(paragraphs))
@@ -204,15 +204,15 @@ class Waiting(unittest.TestCase):
         self.release()
         shown = terminal.finish()
         self.assertNotIn("overload", shown.raw)
-        frames = r"^┌.*\nOne two three four\n└.*withdrawn\n[^…]+┌.*\nOne two three four five.\n└"
-        self.assertRegex(shown.text, frames)
+        texts = r"^One two three four\n── withdrawn\n[^…]+\nOne two three four five.\n\n──"
+        self.assertRegex(shown.text, texts)
         self.assertEqual(self.conversation("-c", "Third?")[1], "One two three four five.")
 
     def test_a_stopped_solo_stays_until_it_is_replaced_or_removed(self):
         self.stop_solo("-m", "fake-1", "A secret?", "--no-history")
         self.assertNotIn(b"secret", self.stored())
         shown = self.stop_solo("-m", "fake-1", "A secret?")
-        self.assertRegex(shown.text, r"four\n└─ end of text #\w+: stopped, without a proof\n")
+        self.assertRegex(shown.text, r"four\n── stopped, without a proof\n")
         self.home.run("check", "-m", "decent", expect=ERROR)
         self.stop_solo("--replace", "Code?")
         self.assertNotIn(b"secret", self.stored())
@@ -367,7 +367,7 @@ class Waiting(unittest.TestCase):
         shown = terminal.picture(showing("┌ fake-3"))
         self.assertNotIn("fake-0", shown.raw)
         self.release()
-        self.assertIn("signatures ok", terminal.finish().text)
+        self.assertEqual(terminal.finish().status, 0)
         self.assertEqual(len(self.alice.last_question["messages"]), 5)
         self.home.run("verify", first)  # status 0 needs a trusted roster
 

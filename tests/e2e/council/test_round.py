@@ -93,7 +93,7 @@ class Round(SharedCluster):
 
     def test_ask_prints_the_answer(self):
         done = decentctl("ask", "What is 19 + 25?", "--config", self.cluster.client_config)
-        self.assertIn(self.models.answer_of(0), done.stdout)
+        self.assertEqual(done.stdout, self.models.answer_of(0) + "\n")
 
     def test_status_peers_and_evidence(self):
         alice, bob, *_ = self.cluster.nodes

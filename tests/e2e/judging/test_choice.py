@@ -110,8 +110,9 @@ class Choice(SharedCluster):
     def test_models_and_providers_are_listed(self):
         listed = [one["id"] for one in self.cluster.call("GET", "/v1/models")[2]["data"]]
         chosen = [one for one in listed if ":" in one]
-        self.assertEqual(chosen[:5], [f"decent:{node.name}" for node in self.cluster.nodes])
-        self.assertIn("decent:two/big", chosen)
+        self.assertEqual(len(chosen), len(self.cluster.nodes))
+        self.assertIn("decent-solo:two/big", chosen)
+        self.assertEqual(self.cluster.call("GET", "/v1/models/decent:two/big")[0], 200)
         self.assertEqual(self.cluster.call("GET", "/v1/models/decent:bob,carol")[0], 200)
         self.assertEqual(self.cluster.call("GET", "/v1/models/decent:nobody")[0], 404)
         nodes = self.cluster.call("GET", "/v1/nodes")[2]
@@ -281,10 +282,10 @@ class Up(unittest.TestCase):
         respond = up(*THREE)
         home.run("ask", "Private?", "--members", "dave", expect=USAGE)  # the witness
         self.assertEqual(names_in(home.ask("--members", "fake-2")), ["carol"])
-        self.assertIn("1 chosen member", home.run("ask", "-c", "And?", "--short").stdout)
+        self.assertIn("unchecked · fake-2", home.run("ask", "-c", "And?", "--short").stdout)
         first = respond(model="decent:fake-2", input="Private?")
         follow_up = {"model": "decent", "input": "And?", "previous_response_id": first["id"]}
-        self.assertEqual(home.servers[2].requests, [(2, ANSWER), (2, JUDGE)] * 3)
+        self.assertEqual(home.servers[2].requests, [(2, ANSWER)] * 3)
         self.assertEqual(providers(), {2})
 
         respond = up(*THREE[::-1])

@@ -53,7 +53,7 @@ class Objections(unittest.TestCase):
             self.assertEqual(confidence["objection"]["reason"], f"Reversed{judge}.")
             for command in ["verify"], ["explain"], ["rounds", "show"]:
                 for text in self.shown(*command, round_id), self.piped(*command, round_id).stdout:
-                    self.assertRegex(text, rf"\b{points}(\.00| of 20\)?): Reversed{judge}")
+                    self.assertRegex(text, rf"\b{points}(\.00| of 20|/20): Reversed{judge}")
                     self.assertNotRegex(text, "Dissent +none")
 
     def test_a_slow_judge_is_heard_although_the_winner_is_certain(self):

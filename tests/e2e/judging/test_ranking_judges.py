@@ -9,7 +9,7 @@ from ranking_models import RIGHT, RankingModels, rank_only
 from terminal import Terminal, on_terminal
 
 QUESTION = "What is the capital of France?"
-ACCUSATIONS = r"(?im)^!|reject|object|another result|Disagreement|Doubt|^Results|only \d+ of 20"
+ACCUSATIONS = r"(?im)^[!≠]|reject|object|another result|Doubt|^Results|only \d+/20"
 
 
 class Council(unittest.TestCase):
@@ -39,7 +39,8 @@ class AllRank(Council):
             shown = on_terminal([program("decentctl"), *words], environment(), "/")
             self.assertEqual(shown.status, 0, shown.text)
             self.assertNotRegex(shown.text, ACCUSATIONS)
-            self.assertNotRegex(decentctl(*words).stdout, ACCUSATIONS)
+            piped = decentctl(*words)
+            self.assertNotRegex(piped.stdout + piped.stderr, ACCUSATIONS)
 
     def test_different_words_are_unchecked(self):
         report = self.ask(RIGHT)

@@ -129,7 +129,7 @@ class Proposals(PagesCouncil):
         return self.shown("ask", *arguments, *self.cluster.at())
 
     def advised(self, shown, flag):
-        found = re.search(rf"decentctl ([^\r\x1b]*{flag} [^\r\x1b]*)", shown.raw)
+        found = re.search(rf"decentctl ([^·\r\x1b]*{flag} [^·\r\x1b]*)", shown.raw)
         return found and shlex.split(found[1])
 
     def revised(self, *options):
@@ -148,10 +148,10 @@ class Proposals(PagesCouncil):
     def test_one_objector_leads_to_a_proposal_that_one_command_accepts(self):
         self.models.find_bug(1)
         shown = self.revised()
-        self.assertEqual(self.pages(shown), {REVISED})
+        self.assertEqual(self.pages(shown), {0, REVISED})
         explained = self.shown(*self.advised(shown, "explain"))
         self.assertNotIn("confidence", shown.text + explained.text)
-        self.assertRegex(" ".join(shown.lines[-20:]), r"1 of 4 .*fake-1.* 10 of 20.* 19: The <b>")
+        self.assertRegex(" ".join(shown.lines[-20:]), r"fake-1.* 10/20 to 19/20: The <b>.*1 of 4")
         self.assertEqual(self.continued(), page(0))
         self.models.requests.clear()
         accept = self.advised(shown, "--accept")
@@ -171,9 +171,9 @@ class Proposals(PagesCouncil):
     def test_a_faulty_member_is_named_and_replaces_nothing(self):
         self.models.forge_repair()
         shown = self.revised()
-        self.assertEqual(self.pages(shown), {FORGED})
-        self.assertRegex(shown.text, r"(?m)^- fake-3.*author")
-        self.assertNotRegex(shown.text, "(?m)^- All judges")
+        self.assertEqual(self.pages(shown), {0, FORGED})
+        self.assertRegex(shown.text, r"(?m)^-  fake-3.*author")
+        self.assertNotRegex(shown.text, "(?m)^- +All judges")
         self.assertEqual(self.continued(), page(0))
         self.ask("--continue-from", self.advised(shown, "--accept")[2], "And?")
         self.assertEqual(self.models.last_question["messages"][1]["content"], page(0))
@@ -185,7 +185,7 @@ class Proposals(PagesCouncil):
             if doubt:
                 self.models.entries |= {(2, 0): (18, "Good.", "way a"), (2, REVISED): doubt}
             shown = self.revised(*options)
-            self.assertEqual((self.pages(shown), self.advised(shown, "--accept")), (set(), None))
+            self.assertEqual((self.pages(shown), self.advised(shown, "--accept")), ({0}, None))
             explain = self.advised(shown, "--answer")
             self.assertEqual(self.pages(self.shown(*explain)), {REVISED})
             decentctl("ask", "--accept", explain[1], *self.cluster.at(), expect=USAGE)
@@ -197,7 +197,7 @@ class Proposals(PagesCouncil):
         for node in range(4):
             self.models.fail(node, ANSWER, "the model is away")
         shown = self.shown(*revise)
-        self.assertEqual((self.pages(shown), self.advised(shown, "--accept")), (set(), None))
+        self.assertEqual((self.pages(shown), self.advised(shown, "--accept")), ({0}, None))
         self.assertIn("the model is away", " ".join(shown.text.split()))
         self.models.recover()
         self.assertEqual(self.continued(), page(0))
@@ -211,7 +211,7 @@ class Proposals(PagesCouncil):
         named = merge["unconfirmed"]
         self.assertEqual((named["remark"]["agent"], named["first_score"]), ("bob", 10))
         at = self.cluster.at()
-        piped = decentctl("ask", "--merge-from", first, "--short", *at).stdout
+        piped = decentctl("ask", "--merge-from", first, *at).stdout
         self.assertEqual(re.findall(r"\bp\d", piped), ["p0"])
         self.assertEqual(self.pages(self.ask("Q?", "-m", "decent-merge")), {0})
         second = merge["second_round"]

@@ -39,9 +39,8 @@ void PrintEstimates(const Context& context, const AskOptions& options,
   TextTable table({{"MEMBERS"}, {"TOKENS", Align::kRight}, {"USD", Align::kRight}});
   for (const CostEstimate& estimate : estimates) {
     const Cost& cost = estimate.cost;
-    std::string usd = cost.usd ? absl::StrFormat("%.6f", *cost.usd) : "unknown";
-    if (context.screen.terminal && cost.usd) usd = FormatUsd(*cost.usd);
-    if (context.screen.terminal && has_plan && cost.usd == 0) usd = "in your plan";
+    std::string usd = cost.usd ? FormatUsd(*cost.usd) : "unknown";
+    if (has_plan && cost.usd == 0) usd = "in your plan";
     table.Add({estimate.committee == 0 ? "all" : absl::StrCat(estimate.committee),
                cost.total_tokens ? absl::StrFormat("%.0f", *cost.total_tokens) : "unknown", usd});
   }
@@ -169,8 +168,8 @@ std::string EstimatedPrice(const OnlineSetup& setup, const Query& query) {
                 AsksPlan(setup, query) ? " and calls in your plan" : "");
 }
 
-std::string SumOn(const Screen& screen, double usd) {
-  return screen.terminal ? FormatUsd(usd) : absl::StrFormat("%.4f USD", usd);
+std::string SumOn(const Screen&, double usd) {
+  return FormatUsd(usd);
 }
 
 void WarnOfNodes(const Context& context, const std::set<std::string>& warnings) {

@@ -8,7 +8,6 @@
 #include <ctime>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -24,7 +23,6 @@
 #include "node/core/nonce_marks.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
-#include "node/proof/too_long.h"
 #include "node/report/check_report.h"
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
@@ -46,8 +44,8 @@ LiveView::Mode ProgressMode(const Context& context, const AskOptions& options) {
   using Mode = LiveView::Mode;
   if (options.quiet || options.detach) return Mode::kQuiet;
   const Mode mode = LiveView::ModeFor(context.err);
-  if (!options.short_form) return mode;
-  return mode == Mode::kPicture ? Mode::kPassing : Mode::kQuiet;
+  if (options.details) return mode;
+  return mode == Mode::kPicture ? Mode::kPassing : Mode::kNotes;
 }
 
 // If one node demands the guard, the question has it at all nodes.
@@ -66,12 +64,6 @@ absl::Status AddGuardsOfNodes(const OnlineSetup& setup, NewQuery& query) {
 bool ShowsDrafts(const Context& context, const AskOptions& options, const Query& query) {
   return options.interactive && context.screen.terminal && !options.quiet && !options.json &&
          !MinConfidenceOf(query) && LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
-}
-
-// A person gains nothing from a member that judges itself. Programs keep their scores.
-bool ShowsScores(const Context& context, const AskOptions& options) {
-  const bool only_answer = options.interactive && options.quiet && !options.json;
-  return !context.screen.terminal || !(options.short_form || only_answer);
 }
 
 // `fail_on`: the flag's value, or empty.
@@ -190,15 +182,16 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   AskProgress progress;
   bool confirmed = false;
   const bool shows_drafts = ShowsDrafts(context, options, query);
-  const bool is_solo = shows_drafts && AsksOneMemberOnce(asker.trusted, query);
+  const bool is_solo = shows_drafts && !options.short_report && !options.details &&
+                       AsksOneMemberOnce(asker.trusted, query);
   progress.on_submitted = [&](bool taken) {
     confirmed = taken;
     inquiry.Sent(round);
     so_far.sent = round;
     options.on_round(round);
     view.emplace(context.err, ProgressMode(context, options), panels ? &*panels : nullptr,
-                 options.short_form ? step.reason : "", is_solo ? &context.out : nullptr);
-    if (!options.short_form) view->Note("round " + round.Hex());
+                 options.details ? "" : step.reason, is_solo ? &context.out : nullptr);
+    if (options.details) view->Note("round " + round.Hex());
   };
   progress.on_event = [&](const RoundEvent& event) {
     confirmed = true;
@@ -246,7 +239,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   }
   // The user has paid for the drafts, and the open round has no other display of them.
   if (view && failure != nullptr && failure->kind == FetchFailure::Kind::kTimedOut) view->Abandon();
-  if (view && (!options.quiet || failure != nullptr)) {
+  if (view) {
     // The report of a round that has ended names the members that abstained.
     for (std::string& problem : view->Problems(/*abstained=*/failure != nullptr)) {
       warnings.insert(std::move(problem));
@@ -278,6 +271,11 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
     case FetchFailure::Kind::kInvalidProof:
       return {ExitCode::kProofInvalid, reason};
     case FetchFailure::Kind::kRefused:
+      if (absl::IsAborted(failure.status)) {  // no quorum
+        return {
+            ExitCode::kRefused,
+            Concat(reason, "\n  To see how to start them, run: ", invocation.Advised("status"))};
+      }
       return {ExitCode::kRefused, "the nodes rejected the question: " + reason};
     case FetchFailure::Kind::kKeyRejected:
       return {ExitCode::kRefused, "the question was sent, but its round is now hidden: " + reason};
@@ -369,11 +367,6 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (addressed.ok() && IsCheck(request)) addressed = CheckHasEnoughMembers(*setup.roster, request);
   if (IsOutsideLimit(addressed)) return context.Fail(ExitCode::kRefused, addressed);
   if (!addressed.ok()) return context.Fail(ExitCode::kUsage, addressed);
-  if (request.asked().size() == 1) {
-    const bool judges = !setup.roster->Chosen(request.asked()).panel(Phase::kSheet).Empty();
-    const bool has_minimum = request.min_confidence >= ConfidenceLevel::kLow;
-    request.judges_optional = !judges || (!ShowsScores(context, options) && !has_minimum);
-  }
   if (absl::Status guarded = AddGuardsOfNodes(setup, request); !guarded.ok()) {
     return context.Fail(ExitCode::kRefused, guarded);
   }
@@ -388,12 +381,11 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   const auto ask = [&](Step& step) -> ProofOrExit {
     // If an earlier round has a result, the command succeeds without this step.
     Context of_step = context;
-    if (inquiry.Result()) of_step.failure = "note";
-    std::ostringstream unshown;  // the short report names the limit itself
-    const Context of_cost = inquiry.Result() && options.short_form
-                                ? Context{context.out, unshown, context.in, context.invocation}
-                                : of_step;
-    if (const auto ended = ApplyCostOptions(of_cost, options, setup, step)) {
+    if (inquiry.Result()) {
+      of_step.failure = "note";
+      of_step.errors = nullptr;
+    }
+    if (const auto ended = ApplyCostOptions(of_step, options, setup, step)) {
       if (*ended == ExitCode::kRefused) inquiry.OverLimit();
       return *ended;
     }
@@ -402,7 +394,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     const Asker asker{setup.clients,          **key,
                       setup.trusted(),        prepared.deadline - absl::Now(),
                       !options.nodes.empty(), UtcOffsetOfUser(options, step.query)};
-    if (!options.quiet && !options.short_form && !step.reason.empty()) {
+    if (options.details && !options.quiet && !step.reason.empty()) {
       context.err << step.reason << "\n";
     }
     return AskInView(of_step, watching, asker, step, inquiry, on_cancelled, so_far);
@@ -428,9 +420,6 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   }
   Answered answered{*inquiry.Result(), from};
   answered.has_text = so_far.shown == answered.proof->round;
-  if (std::string too_long = TooLongWarning(*answered.proof); !too_long.empty()) {
-    so_far.warnings.insert(std::move(too_long));
-  }
   WarnOfNodes(context, so_far.warnings);
   WarnOfUnpriced(context, options, answered);
   return answered;
@@ -451,11 +440,11 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
   }
   if (ShowsWithheldAnswer(options, report.delivery)) {  // the judges' reasons stand below it
     return context.Fail(ExitCode::kLowConfidence,
-                        Concat(report.delivery.Error(), " To accept such answers, use ",
+                        Concat(report.delivery.Error(), "\n  To accept such answers, use ",
                                "--min-confidence rejected."));
   }
   if (report.delivery.ending == Delivery::Ending::kLowConfidence) {
-    const MemberNames names = NamesOn(context.screen, report);
+    const MemberNames names(report);
     for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
       for (const Cause& cause : report.of(phase).causes) {
         if (!cause.abstained) continue;

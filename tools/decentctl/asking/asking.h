@@ -29,8 +29,7 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
 // members. `roster`: the trusted one, or null.
 absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, NewQuery& query);
 inline constexpr char kModelFlagHelp[] =
-    "Ask only the member with this model or name; decent-solo:MODEL also omits its scores. Or "
-    "choose how the council is asked: decent (all "
+    "Ask only the member with this model or name. Or choose how the council is asked: decent (all "
     "members), decent-auto (more members only if needed), decent-merge (combines the answers), "
     "decent-guarded (one judge can hold a tool call), decent-review or decent-K (K members)";
 

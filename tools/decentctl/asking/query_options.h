@@ -33,8 +33,7 @@ struct AskOptions : OnlineOptions {
   bool estimate = false;
   std::string save, id_file;
   bool quiet = false;
-  bool short_form = false;  // the progress disappears, and the report is one line
-  bool names_report = false;  // the command line has --short or --details
+  bool short_report = false, details = false;  // standard output has the summary, or the full report
   bool interactive = false;  // a command of its own, which handles Ctrl-C and can show drafts
   bool detach = false;      // the command prints the round's id, and does not wait
   bool continues = false;   // the question follows the user's last conversation

@@ -56,8 +56,10 @@ absl::Status AppendTypedText(const std::string& source, absl::StatusOr<std::stri
 }
 
 // An option can also name standard input as a file, such as /dev/stdin.
-bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
+bool OptionsReadInput(const AskOptions& options) {
   if (options.read_stdin || options.question == "-") return true;
+  struct stat input {};
+  if (fstat(STDIN_FILENO, &input) != 0) return false;
   std::vector<std::string> files = options.files;
   files.push_back(options.tools);
   files.insert(files.end(), options.answer_files.begin(), options.answer_files.end());
@@ -180,19 +182,16 @@ absl::Status CheckFileNames(const Context& context, const AskOptions& options,
   return absl::OkStatus();
 }
 
-bool WarnOfUnreadInput(const Context& context, const AskOptions& options) {
+bool IsInputRedirected(const Context& context) {
   struct stat input {};
-  int waiting = 0;
   // A terminal is a character device. Its waiting bytes are the user's next command.
-  if (&context.in != &std::cin || fstat(STDIN_FILENO, &input) != 0 || S_ISCHR(input.st_mode) ||
-      ioctl(STDIN_FILENO, FIONREAD, &waiting) != 0 || waiting <= 0 ||
-      OptionsReadInput(options, input)) {
-    return false;
-  }
-  context.Warn(
-      "standard input has text that the models do not see; add --stdin to send it, or "
-      "</dev/null to hide this warning");
-  return true;
+  return &context.in == &std::cin && fstat(STDIN_FILENO, &input) == 0 && !S_ISCHR(input.st_mode);
+}
+
+bool HasUnreadInput(const Context& context, const AskOptions& options) {
+  int waiting = 0;
+  return IsInputRedirected(context) && ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 &&
+         waiting > 0 && !OptionsReadInput(options);
 }
 
 }  // namespace decentd

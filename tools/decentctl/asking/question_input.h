@@ -21,9 +21,11 @@ absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
 // Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or unreadable.
 absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskOptions& options);
 
-// Warns and returns true if standard input has bytes that the options do not read. Never blocks,
-// and leaves the bytes to the next reader, such as a shell's `while read`.
-bool WarnOfUnreadInput(const Context& context, const AskOptions& options);
+// Whether standard input is a pipe, a socket or a file.
+bool IsInputRedirected(const Context& context);
+// Whether such an input has bytes that the options do not read. Never blocks, and leaves the bytes
+// to the next reader, such as a shell's `while read`.
+bool HasUnreadInput(const Context& context, const AskOptions& options);
 
 // INVALID_ARGUMENT if the first word or one of the further `words` is a file that no option sends.
 absl::Status CheckFileNames(const Context& context, const AskOptions& options,

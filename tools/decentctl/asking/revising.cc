@@ -34,7 +34,7 @@ void ReportAccepted(const Context& context, const AskOptions& options, const Rou
                              {"agent", second.winner->name},
                              {"answer", second.winner->answer->text}});
   } else if (!options.quiet) {
-    const std::string author = NamesOn(context.screen, second)(second.winner->name);
+    const std::string author = MemberNames(second)(second.winner->name);
     context.out << context.screen.Entry(
         "Accepted. ", Concat("Follow-ups of \"", TitleOf(second.proof.query.messages),
                              "\" now continue the proposal of ", author, "."));

@@ -1,13 +1,11 @@
 #include "tools/decentctl/view/answer_text.h"
 
 #include <algorithm>
-#include <random>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_format.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/line_kinds.h"
 #include "tools/decentctl/view/markdown.h"
@@ -65,11 +63,13 @@ bool IsStructure(const MarkdownLine& line) { return line.is_item || line.heading
 bool HasUnfencedCode(std::span<const std::string_view> lines,
                      const std::vector<MarkdownLine>& marked) {
   std::vector<std::string> unused;
+  DisplayedFormula formula;
   for (size_t i = 0; i < lines.size();) {
     const std::string_view line = Trim(lines[i]);
     const bool has_fence = !FenceOf(lines[i]).empty();
     const bool is_layout = line.starts_with('|') || line.find_first_not_of('-') == line.npos;
-    if (!has_fence && !is_layout && !IsProse(lines[i]) && !IsStructure(marked[i])) return true;
+    const bool is_text = formula.Has(line) || IsProse(lines[i]) || IsStructure(marked[i]);
+    if (!has_fence && !is_layout && !is_text) return true;
     i += has_fence ? AppendCodeRows(unused, lines.subspan(i)) : 1;
   }
   return false;
@@ -81,8 +81,8 @@ void AppendMarkdownRows(std::vector<std::string>& rows, MarkdownLine line, bool 
   if (line.heading_marks > 0) {
     std::erase(line.text, kBoldCode);
     // One mark before a small letter can be the prompt of root, as in "# apt purge foo".
-    const bool keeps = keeps_marks || (line.text.starts_with("# ") &&
-                                       !absl::ascii_isupper(line.text[line.heading_marks]));
+    const bool keeps = line.text.starts_with("# ") &&
+                       (keeps_marks || !absl::ascii_isupper(line.text[line.heading_marks]));
     line.text = kBoldCode + line.text.substr(keeps ? 0 : line.heading_marks) + kBoldCode;
   }
   const size_t first = rows.size();
@@ -105,11 +105,15 @@ AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled, bo
       styled ? MarkdownLines(printable) : std::vector<MarkdownLine>();
   const bool keeps_marks = styled && HasUnfencedCode(lines, marked);
   AnswerLayout layout;
+  DisplayedFormula formula;
   for (size_t i = 0; i < lines.size(); ++i) {
     const bool is_prose = IsProse(lines[i]);
     if (!FenceOf(lines[i]).empty()) {
       layout.only_prose = false;
       i += AppendCodeRows(layout.rows, std::span(lines).subspan(i)) - 1;
+    } else if (formula.Has(lines[i])) {  // its "-" and "*" are signs
+      layout.only_prose &= lines.size() == 1;
+      AppendProseRows(layout.rows, lines[i], columns);
     } else if (const DrawnTable table =
                    tables ? DrawTable(std::span(lines).subspan(i), columns, styled) : DrawnTable();
                table.lines > 0) {
@@ -131,35 +135,16 @@ AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled, bo
 
 }  // namespace
 
-const std::string& FrameTag() {
-  static const std::string tag = absl::StrFormat("#%06x", std::random_device()() & 0xFFFFFF);
-  return tag;
-}
-
-std::string FrameStart(const Screen& screen) {
-  constexpr size_t kColumnsOfLongTitle = 44;
-  const char* title =
-      screen.width < kColumnsOfLongTitle ? "text " : "text starts here, and ends at ";
-  return screen.Faint(Concat(Symbol("┌─ ", "+- "), title, FrameTag())) + "\n";
-}
-
-std::string FrameEnd(const Screen& screen, std::string_view state) {
-  const std::string line = Concat(Symbol("└─ ", "+- "), "end of text ", FrameTag());
-  return (state.empty() ? screen.Faint(line) : screen.Striking(Concat(line, ": ", state))) + "\n";
-}
-
-std::string AnswerText(std::string_view text, const Screen& screen, bool among_rows) {
-  if (!screen.terminal) return screen.Indented(text);
-  const size_t columns = ProseColumns(screen);
-  auto [rows, only_prose] = LayOutAnswer(text, columns, screen.color, /*tables=*/screen.width > 0);
-  const bool indented =
-      only_prose && !among_rows &&
-      std::ranges::all_of(rows, [&](const std::string& row) { return FitsColumns(row, columns); });
+std::string AnswerText(std::string_view text, const Screen& screen, bool /*among_rows*/) {
+  if (IsBlank(text)) return "";
+  if (!screen.terminal) {
+    const std::string printable = PrintableText(text);
+    return printable.ends_with('\n') ? printable : printable + "\n";
+  }
+  std::vector<std::string> rows =
+      LayOutAnswer(text, ProseColumns(screen), screen.color, /*tables=*/screen.width > 0).rows;
   PaintRows(rows);
-  std::string body;
-  for (const std::string& row : rows) Append(body, indented && !row.empty() ? "  " : "", row, "\n");
-  if (indented) return body;
-  return FrameStart(screen) + body + FrameEnd(screen);
+  return Join(rows, "\n") + "\n";
 }
 
 bool IsOnlyProse(std::string_view text) {

@@ -19,7 +19,7 @@ namespace decentd {
 
 class GrowingText {
  public:
-  // Returns the further output, which is safe within a frame. It does not depend on the division
+  // Returns the further output, which is printable. It does not depend on the division
   // into pieces. REQUIRES: the piece splits no character.
   std::string Add(std::string_view piece, const Screen& screen);
   // Returns the rest. The whole output then is empty, or ends with a line break.

@@ -30,6 +30,17 @@ bool EndsAsChineseSentence(std::string_view line) {
          line.ends_with("：");
 }
 
+// A sentence can begin and end with a formula, a quotation or a symbol. Code has English only in
+// its strings and comments.
+bool HasWordsOrFormula(std::string_view line) {
+  if (ContainsAny(line, {"\\frac", "\\cdot", "\\times", "\\approx", "\\text{"})) return true;
+  const bool quotes = absl::ascii_islower(line[0]) && ContainsAny(line, {"\"", " '"});
+  if (quotes || ContainsAny(line, {"=\"", "(\"", "('", " = \"", "// ", " # ", " -- "}))
+    return false;
+  return ContainsAny(line, {" the ", " you ", " that ", " with ", " of "}) &&
+         ContainsAny(line, {" is ", " are ", " to ", " in ", " and ", " a ", " of the ", " if "});
+}
+
 }  // namespace
 
 std::string_view MarksOf(std::string_view line) {
@@ -59,7 +70,15 @@ bool IsProse(std::string_view line) {
       (is_capital || BeginsWithOtherScript(line)) && line.find_first_of("=|\\\"") == line.npos;
   const bool ends = std::string_view(".!?").find(line.back()) != line.npos &&
                     std::string_view(" ./$").find(line[line.size() - 2]) == line.npos;
-  return begins || ends || EndsAsChineseSentence(line);
+  return begins || ends || EndsAsChineseSentence(line) || HasWordsOrFormula(line);
+}
+
+bool DisplayedFormula::Has(std::string_view line) {
+  line = Trim(line);
+  const bool opens = !is_open_ && (line.starts_with("$$") || line.starts_with("\\["));
+  if (!opens && !is_open_) return false;
+  is_open_ = !line.empty() && !ContainsAny(line.substr(opens ? 2 : 0), {"$$", "\\]"});
+  return !line.empty();
 }
 
 CodeBlock::CodeBlock(std::string_view opening)

@@ -12,9 +12,19 @@ inline constexpr std::string_view kMarksOfLine = " \t>-*+#0123456789.)";
 std::string_view MarksOf(std::string_view line);
 // The backticks or tildes of a line that can open or close a block of code.
 std::string_view FenceOf(std::string_view line);
-// Models also write code without a fence, so only a line that begins or ends as a sentence is
-// prose.
+// Models also write code without a fence, so a line is prose only if it begins, ends or reads as a
+// sentence, or has a formula.
 bool IsProse(std::string_view line);
+
+// Finds the lines of formulas that stand alone, between "$$" or between "\[" and "\]".
+class DisplayedFormula {
+ public:
+  // Call it once for each line outside of code. An empty line ends an unclosed formula.
+  bool Has(std::string_view line);
+
+ private:
+  bool is_open_ = false;
+};
 
 // Finds the end of a fenced block of code.
 class CodeBlock {

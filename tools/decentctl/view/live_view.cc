@@ -37,7 +37,7 @@ LiveView::LiveView(std::ostream& err, Mode mode, const Roster* roster, std::stri
       mode_(mode),
       title_(std::move(title)),
       solo_out_(solo),
-      progress_(roster, Draws(mode) ? MemberNames(roster) : MemberNames()) {
+      progress_(roster, MemberNames(roster)) {
   if (solo != nullptr) progress_.ApplySolo("");
   if (!Draws(mode_)) return;
   ticker_ = std::thread([this] {

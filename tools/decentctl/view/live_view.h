@@ -19,7 +19,8 @@ namespace decentd {
 
 class LiveView {
  public:
-  enum class Mode { kQuiet, kLines, kPicture, kPassing };  // kPassing: Stop erases the picture
+  // kNotes: no events. kPassing: Stop erases the picture.
+  enum class Mode { kQuiet, kNotes, kLines, kPicture, kPassing };
 
   // kPicture if `err` is a terminal that can move its cursor, else kLines.
   static Mode ModeFor(const std::ostream& err);
@@ -44,7 +45,7 @@ class LiveView {
 
   // Ends a solo's text with the answer of its proof.
   void SignSolo(const std::string& text);
-  // Ends a solo's text without a proof, and returns it. `state`: as for FrameEnd.
+  // Ends a solo's text without a proof, and returns it. `state`: as for SoloText::Close.
   std::string CloseSolo(std::string_view state);
   // Whether a solo's call would outlive the round's cancellation.
   bool call_continues() const { return call_continues_; }
@@ -70,7 +71,7 @@ class LiveView {
   RoundProgress progress_;
   DraftsPicture drafts_{[this](NodeIndex node) { return progress_.NodeName(node); }};
   SoloText solo_;
-  std::string notes_;  // they wait for the end of the solo's frame
+  std::string notes_;  // they wait for the end of the solo's text
   bool call_continues_ = false;
   std::set<std::string> written_;  // in kLines, because several nodes send the same events
   size_t drawn_ = 0;               // lines of the last picture

@@ -17,52 +17,44 @@ namespace {
 
 std::string ShortIdOf(const RoundId& round) { return round.Hex().substr(0, 8); }
 
-std::string StepLine(const Screen& screen, const char* title, const std::string& command) {
-  return Concat(screen.Faint(title), command, "\n");
-}
-
 // The judge's own words come last, so they cannot hide or imitate the other facts.
 std::string RepairInWords(const UnconfirmedAnswer& proposal, const MemberNames& names) {
   const JudgeRemark& remark = proposal.remark;
   return Concat(names(remark.judge), proposal.judged_by_author() ? ", the proposal's author," : "",
-                " gave the first answer ", std::floor(proposal.first_points),
-                " of 20, and this one ", std::floor(remark.points),
-                remark.reason.empty() ? "." : ": ", remark.reason);
+                " raises ", std::floor(proposal.first_points), "/20 to ", std::floor(remark.points),
+                "/20", remark.reason.empty() ? "." : ": ", remark.reason);
 }
 
-std::string FindingsOnProposal(const RoundReport& second, const UnconfirmedAnswer& proposal,
-                               const Screen& screen) {
-  const MemberNames names(second);
-  const Preferences votes = PreferencesIn(second.proof);
-  const std::string alert = screen.Striking("!");
-  std::string text = RemarkEntry(alert,
-                                 Concat("Too few judges confirm it: ", votes.for_new, " of ",
-                                        second.judges.size(), " (", votes.needed, " needed)."),
-                                 screen);
-  text += RemarkEntry("-", RepairInWords(proposal, names), screen);
-  for (const JudgeRemark& one : proposal.objections) {
-    text += RemarkEntry(alert, RemarkOn("the proposal", one, names), screen);
-  }
-  if (proposal.more_objections == 0) return text;
-  return text + RemarkEntry(alert, MoreObjectionsInWords(proposal.more_objections), screen);
+Summary SummaryOfSecondPass(const RoundReport& second, std::vector<std::string> facts) {
+  for (std::string& fact : AccountOf(second)) facts.push_back(std::move(fact));
+  return {.facts = std::move(facts)};
 }
 
 std::string ReportOfProposal(const RoundReport& second, const UnconfirmedAnswer& proposal,
                              const Screen& screen, const Invocation& invocation) {
+  using enum SummaryEntry::Kind;
   const Answer& answer = *second.winner->answer;
-  std::vector<std::string> outcome{MemberNames(second)(proposal.author), "unconfirmed proposal"};
-  if (answer.finish_reason == "length") outcome.emplace_back("cut at the token limit");
-  if (answer.finish_reason == "content_filter") outcome.emplace_back("cut by a content filter");
+  const MemberNames names(second);
+  std::vector<std::string> facts{"unconfirmed proposal", names(proposal.author)};
+  if (answer.finish_reason == "length") facts.emplace_back("cut at the token limit");
+  if (answer.finish_reason == "content_filter") facts.emplace_back("cut by a content filter");
+  Summary summary = SummaryOfSecondPass(second, std::move(facts));
+  summary.entries.push_back({kRemark, RepairInWords(proposal, names)});
+  for (const JudgeRemark& one : proposal.objections) {
+    summary.entries.push_back({kObjection, RemarkWords(one, names)});
+  }
+  const Preferences votes = PreferencesIn(second.proof);
+  const size_t more = proposal.more_objections;
+  summary.entries.push_back({kNote, Concat("Too few judges confirm it: ", votes.for_new, " of ",
+                                           second.judges.size(), " (", votes.needed, " needed). ",
+                                           more > 0 ? MoreObjectionsInWords(more) : "")});
   const std::string id = ShortIdOf(second.proof.round);
+  summary.steps = {{"More", invocation.Advised("explain " + id)},
+                   {"Accept", invocation.Advised("ask --accept " + id)}};
   const std::string above =
-      screen.Entry("! ", "This is only a proposal. Read it before you accept it.");
-  return Concat(
-      screen.Striking(std::string(Trim(above))), "\n\n", AnswerAndCalls(answer, screen), "\n",
-      FooterWithOutcome(second, screen, std::move(outcome)),
-      FindingsOnProposal(second, proposal, screen),
-      screen.Indented("Follow-ups continue the first answer until you accept this one.", 0),
-      StepLine(screen, "All answers and reasons: ", invocation.Advised("explain " + id)),
-      StepLine(screen, "Accept the proposal:     ", invocation.Advised("ask --accept " + id)));
+      screen.Entry("! ", "The first answer stays, unless you accept this proposal:");
+  return Concat(screen.Striking(std::string(Trim(above))), "\n\n", AnswerAndCalls(answer, screen),
+                "\n", SummaryText(std::move(summary), screen));
 }
 
 }  // namespace
@@ -73,25 +65,24 @@ std::string BestNewAnswerCommand(const RoundId& second, const Invocation& invoca
 
 std::string ReportOfKeptAnswer(const RoundReport& report, const Screen& screen,
                                const Invocation& invocation) {
-  Require(screen.terminal && report.later != nullptr, "a revision on a terminal");
+  Require(report.later != nullptr, "a revision has a second pass");
   RoundReport second(*report.later);
   second.bill = report.bill;
   if (const auto proposal = UnconfirmedAnswerOf(second.proof)) {
     return ReportOfProposal(second, *proposal, screen, invocation);
   }
   const bool failed = second.winner == nullptr;
-  const std::string stays = failed ? "The first answer stays, because the revision has failed."
-                                   : "The first answer stays. The judges do not confirm a new one.";
-  std::string text =
-      Concat(WarningAbove(report, screen), screen.Indented(stays, 0), RemarksBelow(report, screen),
-             "\n", FooterWithOutcome(second, screen, {"not revised"}));
-  if (!failed) {
-    return text + StepLine(screen, "The best new answer:     ",
-                           BestNewAnswerCommand(second.proof.round, invocation));
+  Summary summary = SummaryOfSecondPass(
+      second, {"not revised", failed ? "the revision has failed" : "no new answer is confirmed",
+               Concat(ConfidenceName(report.confidence.level.value_or(ConfidenceLevel::kLow)),
+                      " confidence")});
+  summary.entries = BriefFindings(report);
+  if (failed) {
+    summary.steps = {{"More", invocation.Advised("explain " + ShortIdOf(second.proof.round))}};
+  } else {
+    summary.steps = {{"Best new answer", BestNewAnswerCommand(second.proof.round, invocation)}};
   }
-  if (second.answers.empty()) return text;
-  return text + StepLine(screen, "The unjudged answers:    ",
-                         invocation.Advised("explain " + ShortIdOf(second.proof.round)));
+  return SummaryText(std::move(summary), screen);
 }
 
 }  // namespace decentd

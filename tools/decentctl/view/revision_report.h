@@ -1,5 +1,4 @@
-// The result of `ask --merge-from` for a person, if the first answer stays. The user has already
-// read that answer, so a proposal or one line replaces it.
+// The summary of `ask --merge-from` if the first answer stays, with the proposal if there is one.
 #pragma once
 
 #include <string>
@@ -10,7 +9,7 @@
 
 namespace decentd {
 
-// REQUIRES: a terminal, and `report.later` is the second pass.
+// REQUIRES: `report.later` is the second pass.
 std::string ReportOfKeptAnswer(const RoundReport& report, const Screen& screen,
                                const Invocation& invocation);
 

@@ -92,9 +92,7 @@ void RoundProgress::Apply(const NodeStatus& status) {
   if (roster_ != nullptr && roster_->cluster_id() != status.cluster_id) return;
   for (uint16_t i = 0; i < std::min<size_t>(status.members.size(), limits::kMaxNodes); ++i) {
     const MemberPace& member = status.members[i];
-    // A pipe keeps the words of earlier releases.
-    const char* offline = names_.by_model() ? "its node is offline" : "its node is unreachable";
-    std::string absent = IsOffline(status, member.name) ? offline : "";
+    std::string absent = IsOffline(status, member.name) ? "its node is offline" : "";
     if (!member.not_voting_because.empty()) absent = "does not vote: " + member.not_voting_because;
     // A solo's draft has its errors, but it sends none during the pause from an earlier question.
     const bool is_current = !solo_error_ || PauseLasts(member.answer_error);

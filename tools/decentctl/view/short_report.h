@@ -1,5 +1,4 @@
-// The result of `ask` for a person: a warning if needed, the answer, and its summary. A check
-// has only its findings.
+// The summary of a round for a person, and the warnings that stand beside it.
 #pragma once
 
 #include <string>
@@ -8,20 +7,24 @@
 #include "node/report/round_report.h"
 #include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/view/summary_layout.h"
 
 namespace decentd {
 
-// Safe to print on a terminal. Outside a frame, members' texts never begin in the first column.
-// `more`: the command or flag that shows the judges' reasons. `has_text`: as for DescribeAnswers.
-std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more,
-                        const Invocation& invocation, bool has_text = false);
-// Only the line below the answer, the missing members, and the objections.
-std::string ReportFooter(const RoundReport& report, const Screen& screen);
-// Only the warnings of that footer which a board lacks, such as the errors of members.
+// The outcome, the brief findings, and the commands that show and revise the round.
+Summary SummaryOfRound(const RoundReport& report, const Screen& screen,
+                       const Invocation& invocation);
+
+// The facts that end the first line of each summary, such as the cost.
+std::vector<std::string> AccountOf(const RoundReport& report);
+
+// Printable lines about cuts, failing members, and the limits of the level.
+// `with_absent`: also the members that are missing without an error.
+std::vector<std::string> WarningsOf(const RoundReport& report, bool with_absent);
+
+// For a report: these warnings.
 std::string WarningsOfRound(const RoundReport& report, const Screen& screen);
-// Only that line and the missing members. `outcome` replaces the winner and the level.
-// REQUIRES: `outcome` is printable, and has an element.
-std::string FooterWithOutcome(const RoundReport& report, const Screen& screen,
-                              std::vector<std::string> outcome);
+// For a report without a board: the outcome, the warnings, and the whole findings.
+std::string ReportFooter(const RoundReport& report, const Screen& screen);
 
 }  // namespace decentd

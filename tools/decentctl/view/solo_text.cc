@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "node/text/text.h"
-#include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -27,7 +26,8 @@ std::string SoloText::Close(std::string_view state, const Screen& screen) {
   if (!growing_) return "";
   const std::string rest = growing_->Finish(screen);
   growing_.reset();
-  return rest + FrameEnd(screen, state);
+  if (state.empty()) return rest;
+  return Concat(rest, screen.Striking(Concat(Symbol("── ", "-- "), state)), "\n");
 }
 
 std::string SoloText::Show(std::string_view text, const Screen& screen) {
@@ -42,10 +42,7 @@ std::string SoloText::Show(std::string_view text, const Screen& screen) {
     const std::string why = error_.empty() ? "." : ": " + PrintableLine(error_);
     out += screen.Entry("! ", "The answer begins anew" + why);
   }
-  if (!growing_) {
-    growing_.emplace();
-    out += FrameStart(screen);
-  }
+  if (!growing_) growing_.emplace();
   error_.clear();
   text.remove_prefix(text_.size());
   text_ += text;

@@ -1,6 +1,5 @@
-// The answer of one chosen member on a terminal, from its first word to its proof. The text always
-// stands in a frame, because its end is unknown when it begins. Each function returns the further
-// output. Not thread-safe.
+// The answer of one chosen member on a terminal, from its first word to its proof. Each function
+// returns the further output. Not thread-safe.
 #pragma once
 
 #include <optional>
@@ -14,16 +13,16 @@ namespace decentd {
 
 class SoloText {
  public:
-  // A text that does not continue the shown one gets one line of explanation, and a new frame.
+  // A text that does not continue the shown one follows one line of explanation.
   std::string Update(const ShownDraft& draft, const Screen& screen);
-  // Completes the text with the answer of the verified proof, and closes the frame.
+  // Completes the text with the answer of the verified proof, and closes it.
   std::string Sign(std::string_view text, const Screen& screen);
-  // Closes an open frame. `state`: as for FrameEnd.
+  // Ends an open text. `state`: printable words about a text that is no answer.
   std::string Close(std::string_view state, const Screen& screen);
 
-  // While the frame is open, the caller must print no line of its own.
+  // While the text is open, the caller must print no line of its own.
   bool is_open() const { return growing_.has_value(); }
-  // Of the last frame, unless the member has withdrawn it. Untrusted.
+  // The last text, unless the member has withdrawn it. Untrusted.
   const std::string& text() const { return text_; }
 
  private:

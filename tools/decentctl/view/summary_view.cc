@@ -3,165 +3,145 @@
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
+#include <functional>
 #include <optional>
-#include <utility>
-#include <vector>
+#include <span>
 
-#include "node/core/limits.h"
-#include "node/report/board_words.h"
+#include "node/core/aggregate/support.h"
+#include "node/report/board.h"
 #include "node/report/check_report.h"
-#include "node/report/summary.h"
 #include "node/text/text.h"
-#include "re2/re2.h"
-#include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {
 
-constexpr size_t kUsualScreenRows = 24;
-constexpr size_t kMinRowsOfResult = 2;
+constexpr size_t kMaxNamedFindings = 3;
 
-size_t RowsIn(std::string_view text) { return static_cast<size_t>(std::ranges::count(text, '\n')); }
+// The findings about an answer and about a checked text, in one form.
+struct JudgesFindings {
+  std::string note{};                     // the limits of a check's outcome
+  std::vector<JudgeRemark> objections{};  // those with a reason first, and then the lowest
+  size_t accepting = 0;                   // the judges without an objection
+  std::vector<JudgeRemark> remarks{};     // of these judges
+  std::vector<OtherResult> results{};
+};
 
-// The terminal wraps an advised command with a long path.
-size_t RowsOnScreen(std::string_view text, const Screen& screen) {
-  static const RE2 style("\x1b\\[\\d+m");
-  size_t rows = 0;
-  while (!text.empty()) {
-    std::string line(TakeLine(text));
-    RE2::GlobalReplace(&line, style, "");
-    rows += 1 + DisplayWidth(line) / (screen.MaxLineWidth() + 1);
-  }
-  return rows;
-}
-
-// Enough for the longest reason in ordinary words. Escaped characters could fill the screen.
-size_t MaxRowsOfRemark(const Screen& screen) {
-  constexpr size_t kLabelColumns = 60, kUnusedColumns = 7, kMinColumns = 20;
-  const size_t columns = std::max(screen.MaxLineWidth(), kMinColumns) - kUnusedColumns;
-  return (limits::kMaxReasonBytes + kLabelColumns) / columns + 1;
-}
-
-std::string SummaryEntry(const std::string& mark, const std::string& words, const Screen& screen,
-                         size_t max_rows) {
-  const std::string line = PrintableLine(words);
-  std::string rows = screen.Indented(line);
-  for (size_t columns = max_rows * screen.MaxLineWidth(); RowsIn(rows) > max_rows; --columns) {
-    rows = screen.Indented(Shorten(line, columns));
-  }
-  return rows.empty() ? "" : mark + rows.substr(1);
-}
-
-// A cell of the round's board can be the mean of the criteria, which is another number.
-bool ShowsCriteria(const std::optional<Board>& board) {
-  return board && board->rule != Rule::kMembersFirst;
-}
-
-// A person would take an "accepted" answer for the winner.
-std::string OtherResultOn(const Screen& screen, OtherResult other, const MemberNames& names,
-                          const std::optional<Board>& board) {
-  if (!screen.terminal) return OtherResultInWords(other, names);
-  if (other.standing == "accepted") other.standing = "judged good";
-  const std::optional<JudgeRemark> remark = std::exchange(other.remark, std::nullopt);
-  return OtherResultInWords(other, names) +
-         (remark ? ". " + RemarkOn("that answer", *remark, names, ShowsCriteria(board)) : "");
-}
-
-// Each report names the causes of missing members itself, by their models.
-std::vector<std::string> FurtherGapsOf(const RoundReport& report, CheckReport check) {
-  for (const ReportedPhase& phase : report.phases) {
-    for (const Cause& cause : phase.causes) {
-      std::erase(check.missing, DescribeCause(cause, report.proof.roster, phase.phase));
+JudgesFindings FindingsOfJudges(const RoundReport& report) {
+  JudgesFindings found;
+  if (const std::optional<CheckReport> check = CheckOf(report)) {
+    found.note = check->detail;
+    for (const auto& one : check->opinions) {
+      (one.objects ? found.objections : found.remarks).push_back(one);
     }
+    std::ranges::stable_partition(found.objections,
+                                  [](const JudgeRemark& one) { return !one.reason.empty(); });
+    found.accepting = found.remarks.size();
+    found.results.assign(check->other_results.begin(), check->other_results.end());
+  } else if (const std::optional<AnswerSummary> summary = SummaryOfAnswer(report)) {
+    found.objections = report.confidence.objections;
+    if (const auto board = BoardOf(report)) found.accepting = board->other_judges.size();
+    if (summary->remark) found.remarks = {*summary->remark};
+    found.results = summary->other_results;
   }
-  return check.missing;
+  return found;
 }
 
-std::string FindingsOfCheck(const RoundReport& report, const CheckReport& check,
-                            const Screen& screen) {
-  const MemberNames names(report);
-  const auto entry = [&](const std::string& mark, const std::string& words) {
-    return RemarkEntry(mark, words, screen);
-  };
-  std::string text = screen.Indented(PrintableLine(check.detail), 0);
-  for (const std::string& gap : FurtherGapsOf(report, check)) text += entry("-", gap);
-  for (const CheckReport::Opinion& one : check.opinions) {
-    text += entry(
-        one.objects ? screen.Striking("!") : "-",
-        screen.terminal ? RemarkOn("the checked answer", one, names) : RemarkInWords(one, names));
+bool IsRejectedResult(const OtherResult& other) { return other.standing == "rejected"; }
+
+// One judge's words follow its name, so that no cut can separate them from it.
+std::string OtherResultWords(const OtherResult& other, const MemberNames& names) {
+  std::string words = names(other.members.front());
+  if (other.members.size() > 1) Append(words, " and ", other.members.size() - 1, " more");
+  if (other.score) Append(words, ", ", *other.score / 1'000'000, "/20");
+  if (IsRejectedResult(other)) words += ", rejected";
+  if (other.result.empty() && other.remark) {
+    return Concat(words, ", per ", names(other.remark->judge), ": ", other.remark->reason);
   }
-  if (!check.other_results.empty()) Append(text, screen.Striking("Other results"), "\n");
-  for (const OtherResult& one : check.other_results) {
-    text += entry("-", OtherResultOn(screen, one, names, std::nullopt));
-  }
-  return text;
+  if (!other.noted_by.empty()) Append(words, ", per ", names(other.noted_by));
+  return Concat(words, other.result.empty() ? "" : ": ", other.result);
+}
+
+// `objecting`: the judges whose objections are left out.
+std::string CountOfJudges(size_t objecting, size_t accepting) {
+  const char* verb = accepting == 1 ? " does not" : " do not";
+  if (objecting == 0 && accepting == 0) return "";
+  if (objecting == 0) return Concat(FormatCount(accepting, "other judge"), verb, " object.");
+  std::string words = MoreObjectionsInWords(objecting);
+  if (accepting > 0) words.insert(words.size() - 1, Concat(", and ", accepting, verb));
+  return words;
+}
+
+std::string CountOfResults(std::span<const OtherResult> results) {
+  if (results.empty()) return "";
+  const auto rejected = static_cast<size_t>(std::ranges::count_if(results, IsRejectedResult));
+  const std::string more = FormatCount(results.size(), "more result");
+  if (rejected == 0) return more + ".";
+  if (rejected < results.size()) return Concat(more, ", ", rejected, " of them rejected.");
+  return Concat(more, rejected == 1 ? " was" : " were", " rejected.");
 }
 
 }  // namespace
 
-std::string RemarkEntry(const std::string& mark, const std::string& words, const Screen& screen) {
-  return SummaryEntry(mark, words, screen, MaxRowsOfRemark(screen));
+std::string RemarkWords(const JudgeRemark& remark, const MemberNames& names) {
+  return Concat(names(remark.judge), ", ", std::floor(remark.points), "/20",
+                remark.reason.empty() ? "" : ": ", remark.reason);
 }
 
-std::string RemarkOn(std::string_view subject, const JudgeRemark& remark, const MemberNames& names,
-                     bool is_overall) {
-  return Concat(names(remark.judge), " on ", subject, " (", std::floor(remark.points), " of 20",
-                is_overall ? " overall)" : ")", remark.reason.empty() ? "" : ": ", remark.reason);
+std::vector<SummaryEntry> BriefFindings(const RoundReport& report) {
+  using enum SummaryEntry::Kind;
+  JudgesFindings found = FindingsOfJudges(report);
+  const MemberNames names(report);
+  std::vector<SummaryEntry> entries{{kNote, found.note}};
+  const size_t objections =
+      std::min(found.objections.size(), aggregate::MinSheets(report.proof.roster));
+  for (const JudgeRemark& one : std::span(found.objections).first(objections)) {
+    entries.push_back({kObjection, RemarkWords(one, names)});
+  }
+  if (objections == 0 && !found.remarks.empty()) {
+    entries.push_back({kRemark, RemarkWords(found.remarks.front(), names)});
+  }
+  const auto rejected = std::ranges::stable_partition(found.results, std::not_fn(IsRejectedResult));
+  const size_t room = kMaxNamedFindings - std::min(kMaxNamedFindings - 1, entries.size() - 1);
+  const size_t worth_naming = std::min(room, found.results.size() - rejected.size());
+  // A rejected result takes no row from several objections.
+  const size_t named =
+      std::min(std::max<size_t>(worth_naming, objections < 2 ? 1 : 0), found.results.size());
+  for (const OtherResult& one : std::span(found.results).first(named)) {
+    entries.push_back({kOtherResult, OtherResultWords(one, names)});
+  }
+  const std::string judges =
+      objections == 0 ? "" : CountOfJudges(found.objections.size() - objections, found.accepting);
+  entries.push_back(
+      {kNote, Concat(judges, " ", CountOfResults(std::span(found.results).subspan(named)))});
+  return entries;
+}
+
+std::string RemarksBelow(const RoundReport& report, const Screen& screen) {
+  using enum SummaryEntry::Kind;
+  const JudgesFindings found = FindingsOfJudges(report);
+  const MemberNames names(report);
+  std::string text = WholeEntry({kNote, found.note}, screen);
+  for (const JudgeRemark& one : found.objections) {
+    text += WholeEntry({kObjection, RemarkWords(one, names)}, screen);
+  }
+  for (const JudgeRemark& one : found.remarks) {
+    text += WholeEntry({kRemark, RemarkWords(one, names)}, screen);
+  }
+  for (const OtherResult& one : found.results) {
+    text += WholeEntry({kOtherResult, OtherResultWords(one, names)}, screen);
+  }
+  return text;
 }
 
 std::string WarningAbove(const RoundReport& report, const Screen& screen) {
   const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
-  if (!screen.terminal || !summary || summary->warning.empty()) return "";
+  if (!summary || summary->warning.empty()) return "";
   // Small models get this line with each answer.
   if (report.confidence.basis == Basis::kUnchecked) {
     return screen.Faint(std::string(Trim(screen.Indented(summary->warning, 0)))) + "\n\n";
   }
   return screen.Striking(std::string(Trim(screen.Entry("! ", summary->warning)))) + "\n\n";
-}
-
-std::string RemarksBelow(const RoundReport& report, const Screen& screen) {
-  if (const auto check = CheckOf(report)) return FindingsOfCheck(report, *check, screen);
-  const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
-  if (!screen.terminal || !summary) return "";
-  const MemberNames names(report);
-  const std::optional<Board> board = BoardOf(report);
-  const std::string alert = screen.Striking("!");
-  std::string text;
-  const auto add = [&](const std::string& mark, const std::string& words) {
-    text += RemarkEntry(mark, words, screen);
-  };
-  const auto on_answer = [&](const JudgeRemark& remark) {
-    return RemarkOn("this answer", remark, names, ShowsCriteria(board));
-  };
-  add(alert, summary->detail);
-  for (const JudgeRemark& one : summary->objections) add(alert, on_answer(one));
-  if (summary->more_objections > 0) add(alert, MoreObjectionsInWords(summary->more_objections));
-  if (board) add("-", BoardInWords(*board, names).others);
-  if (summary->remark) add("-", on_answer(*summary->remark));
-  return text;
-}
-
-std::string OtherResultsBelow(const RoundReport& report, const Screen& screen,
-                              std::string_view beside) {
-  const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
-  if (!summary || summary->other_results.empty()) return "";
-  const std::vector<OtherResult>& others = summary->other_results;
-  const MemberNames names(report);
-  const std::optional<Board> board = screen.terminal ? BoardOf(report) : std::nullopt;
-  const size_t height = screen.height == 0 ? kUsualScreenRows : screen.height;
-  size_t shown = others.size(), rows = MaxRowsOfRemark(screen);
-  while (shown > 0) {
-    std::string text = screen.Striking("Other results") + "\n";
-    for (size_t i = 0; i < shown; ++i) {
-      text += SummaryEntry("-", OtherResultOn(screen, others[i], names, board), screen, rows);
-    }
-    if (shown < others.size()) Append(text, "- and ", others.size() - shown, " more\n");
-    if (RowsIn(text) + RowsOnScreen(beside, screen) < height)
-      return text;  // the shell's prompt needs a row
-    --(rows > kMinRowsOfResult ? rows : shown);
-  }
-  return screen.Striking(FormatCount(others.size(), "other result")) + "\n";
 }
 
 }  // namespace decentd

@@ -1,7 +1,7 @@
 // decentctl ask, check and judge: each asks the council, watches the round, and verifies the proof.
-#include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <memory>
 #include <utility>
 
@@ -10,9 +10,6 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/help/definitions.h"
-#include "node/proof/causes.h"
-#include "node/proof/facts.h"
-#include "node/report/check_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
@@ -21,32 +18,15 @@
 #include "tools/decentctl/asking/question_input.h"
 #include "tools/decentctl/asking/revising.h"
 #include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/commands/ask/print_result.h"
 #include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/view/bundle_report.h"
-#include "tools/decentctl/view/revision_report.h"
-#include "tools/decentctl/view/short_report.h"
-#include "tools/decentctl/view/summary_view.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {
 
-// Only the winning answer. It can be a patch, so a program gets its exact bytes.
-std::string QuietAnswer(const Context& context, const AskOptions& options,
-                        const RoundReport& report) {
-  if (const auto check = CheckOf(report)) return Concat(CheckOutcomeName(check->outcome), "\n");
-  if (report.winner == nullptr || report.delivery.ending == Delivery::Ending::kWithheld) return "";
-  // A script would run the action.
-  if (options.judge_harm &&
-      !PassesGate(report.proof, WinnerIn(*report.proof.aggregate), options.min_score.value())) {
-    return "";
-  }
-  if (context.screen.terminal) return DescribeAnswers(report);
-  std::string text = TextWithCalls(report.delivery.reply);
-  // A shell's `read` skips a last line without a line break.
-  if (options.answer_files.empty() && !text.ends_with('\n')) text += '\n';
-  return text;
-}
+constexpr char kUnreadInput[] =
+    "standard input has text that the models would not see; add --stdin to send it, or </dev/null "
+    "to leave it to a loop";
 
 std::vector<std::string> InputFilesOf(const AskOptions& options) {
   std::vector<std::string> inputs = {options.tools, options.config};
@@ -68,111 +48,6 @@ absl::Status CheckOutputFiles(const AskOptions& options) {
     }
   }
   return absl::OkStatus();
-}
-
-std::string AdviceLine(const Context& context, const char* title, const std::string& words) {
-  return Concat(context.screen.Faint(title), context.invocation.Advised(words), "\n");
-}
-
-std::string StepsAfterCheck(const Context& context, const AskOptions& options,
-                            const RoundReport& report, bool is_stored) {
-  const CheckReport check = CheckOf(report).value();
-  std::string text;
-  if (const CheckReport::Result* other = AcceptedResultOf(check)) {
-    text = AdviceLine(context, "Read the other result:   ",
-                      Concat("explain ", report.proof.round.Hex().substr(0, 8), " --answer ",
-                             other->rank));
-  }
-  const bool is_disputed =
-      check.outcome == CheckOutcome::kContradicted || check.outcome == CheckOutcome::kDoubted;
-  if (!is_stored || !is_disputed) return text;
-  // The members of a check receive no follow-up without a new choice.
-  const std::vector<std::string>& members = report.proof.query.members;
-  const std::string choice = options.remembers && !members.empty() ? " -m " + members.front() : "";
-  return text + AdviceLine(context, "Repair the answer:       ", "ask -c \"fix that\"" + choice);
-}
-
-// The last line below one member's answer.
-std::string OfferOfCheck(const Context& context, const RoundReport& report, bool is_remembered) {
-  const bool is_text = report.has_answer() && !report.delivery.assurance &&
-                       !report.proof.query.review && !IsBlank(report.delivery.reply.text);
-  if (!context.screen.terminal || !is_remembered || !is_text) return "";
-  const auto members = std::ranges::count_if(report.proof.roster.nodes(), &RosterNode::worker);
-  if (report.of(Phase::kAnswer).expected != 1 || members < 2) return "";
-  return AdviceLine(context, "Let the council check it: ", "check");
-}
-
-// The answer and its report for a person, in the form that the options choose.
-void PrintAnswer(const Context& context, const AskOptions& options, const Answered& answered,
-                 bool saved) {
-  const RoundReport report = ReportOf(answered);
-  const CheckedBundle& bundle = report.proof;
-  const bool decided = bundle.verdict.outcome == Outcome::kDecided;
-  const std::vector<std::string> warning = WarningLines(report);
-  if (!warning.empty() && !context.screen.terminal) context.Warn(Join(warning, "\n  "));
-  const bool keeps_answer = options.merge_from && report.later != nullptr && context.screen.terminal;
-  if (options.quiet) {
-    context.err << WarningAbove(report, context.screen);
-    context.out << QuietAnswer(context, options, report) << std::flush;
-    if (!warning.empty() && context.screen.terminal) context.err << ReportFooter(report, context.screen);
-    if (decided) {
-      using enum Delivery::Ending;
-      if (report.delivery.ending == kTokenLimit) context.Warn("the token limit cut the answer");
-      if (report.delivery.ending == kFiltered) context.Warn("a content filter cut the answer");
-    }
-  } else if (keeps_answer) {
-    if (!options.short_form) context.out << "\n" << DescribeRound(report, context.screen) << "\n";
-    context.out << ReportOfKeptAnswer(report, context.screen, context.invocation);
-  } else if (options.short_form) {
-    context.out << ShortReport(report, context.screen, ExplainCommand(report, context.invocation),
-                               context.invocation, answered.has_text)
-                << (options.checks ? StepsAfterCheck(context, options, report, answered.is_remembered)
-                                   : OfferOfCheck(context, report, answered.is_remembered));
-  } else {
-    const std::string answers = DescribeAnswers(report, context.screen, answered.has_text);
-    if (context.screen.terminal) context.out << "\n";  // below the progress
-    context.out << answers << (answers.empty() ? "" : "\n") << DescribeRound(report, context.screen);
-    if (saved) context.out << "Saved      " << options.save << "\n";
-  }
-  context.out.flush();
-  if (!bundle.authenticated) context.Warn(DescribeTrust(bundle));
-  if (!decided && options.quiet) {
-    context.Warn(absl::StrCat(
-        "the round failed: ", NamesOn(context.screen, report).WhyFailed(bundle),
-        "\n  To see the answers that it has, run: ", ExplainCommand(report, context.invocation)));
-  }
-}
-
-// A program can read standard output, so only a report that the user has named goes there.
-void PrintWithheldAnswer(const Context& context, AskOptions options, Answered answered,
-                         bool saved) {
-  answered.Derive();
-  if (options.names_report && !options.json) return PrintAnswer(context, options, answered, saved);
-  options.short_form = true;
-  const Context of_errors{.out = context.err,
-                          .err = context.err,
-                          .in = context.in,
-                          .invocation = context.invocation,
-                          .screen = Screen::Of(STDERR_FILENO)};
-  PrintAnswer(of_errors, options, answered, saved);
-}
-
-ExitCode Report(const Context& context, const AskOptions& options, const Answered& answered,
-                bool saved) {
-  const RoundReport report = ReportOf(answered);
-  const Delivery& delivery = report.delivery;
-  if (options.json) {
-    nlohmann::ordered_json json = RoundAsJson(report);
-    json["proof_from"] = answered.from;
-    context.out << DumpJson(json);
-  } else if (delivery.ending != Delivery::Ending::kLowConfidence) {
-    PrintAnswer(context, options, answered, saved);
-  }
-  if (ShowsWithheldAnswer(options, delivery)) PrintWithheldAnswer(context, options, answered, saved);
-  if (options.short_form && delivery.ending == Delivery::Ending::kWithheld) {
-    return ExitCode::kCallWithheld;  // the report has the cause
-  }
-  return ExitCodeFor(context, options, report);
 }
 
 // The options of ask and judge.
@@ -202,20 +77,22 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
   command->add_option("--id-file", options.id_file,
                       "File for the round's id, written before the decision");
   AddJsonFlag(command, options.json);
-  command->add_flag("--quiet,-q", options.quiet, "Print only the winning answer");
-  auto* details =
-      command->add_flag("--details")->description("Print the full report, as in a pipe");
-  command->add_flag("--short")
-      ->description("In a pipe, print only the answer, one line and the other results")
+  command->add_flag("--quiet,-q", options.quiet, "Print the exact answer, without the summary");
+  auto* details = command->add_flag("--details", options.details,
+                                    "Print the full report, and each event of the round");
+  command->add_flag("--short", options.short_report, "Print the summary on standard output too")
       ->excludes(details);
 }
 
-ExitCode RunRound(Context& context, const CLI::App& command, AskOptions& options) {
-  options.short_form = !options.json && !options.quiet && command.count("--details") == 0 &&
-                       (context.screen.terminal || command.count("--short") > 0);
-  options.names_report = command.count("--details") + command.count("--short") > 0;
+ExitCode RunRound(Context& context, AskOptions& options) {
   options.interactive = true;
   return RunAsk(context, options);
+}
+
+// Whether standard input is the question. An empty variable of the shell must not make it one.
+bool HasOnlyInput(const Context& context, const CLI::App& ask, const AskOptions& options) {
+  return ask.count("question") == 0 && ask.remaining().empty() && options.files.empty() &&
+         options.images.empty() && !options.merge_from && IsInputRedirected(context);
 }
 
 // The first given option that a revision cannot use, or nothing.
@@ -285,7 +162,7 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
               "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm"});
   SetAction(judge, context, [&context, options, judge] {
     if (options->judge_harm && !options->min_score) options->min_score = kMinScoreOfAction;
-    const ExitCode code = RunRound(context, *judge, *options);
+    const ExitCode code = RunRound(context, *options);
     // With an empty file, `check $(cat FILE)` would mean the last conversation.
     const bool needs_id = !options->id_file.empty() && !options->estimate;
     if (needs_id && code != ExitCode::kOk && ReadTextFile(options->id_file).value_or("").empty()) {
@@ -305,7 +182,6 @@ void AddCheckCommand(CLI::App& app, Context& context) {
   check->get_option("--model")->description(
       "'decent' lets all members check, also those that have not received the conversation");
   check->get_option("--quiet")->description("Print only the outcome");
-  check->get_option("--details")->description("Print the full report");
   check->remove_option(check->get_option("--short"));
   auto* text = check
                    ->add_option_function<std::string>(
@@ -334,7 +210,6 @@ void AddCheckCommand(CLI::App& app, Context& context) {
       }
     }
     options->checks = options->interactive = true;
-    options->short_form = !options->json && !options->quiet && check->count("--details") == 0;
     options->remembers = !options->answer_files.empty() && check->count("--no-history") == 0;
     if (!options->answer_files.empty()) NoteBegunQuestion(*check, options.get());
     return RunAsk(context, *options);
@@ -345,29 +220,35 @@ void AddCheckCommand(CLI::App& app, Context& context) {
 
 ExitCode RunAsk(Context& context, const AskOptions& options) {
   const bool has_question = !options.merge_from && !(options.checks && options.answer_files.empty());
-  const bool warned = !has_question || WarnOfUnreadInput(context, options);
   absl::StatusOr<ChatMessage> question = ChatMessage{};
   if (has_question) question = ReadQuestionInput(context, options);
   if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
+  // A slow writer, such as `git diff`, fills the pipe only during the round.
+  std::atomic<bool> unread = false;
+  const auto has_unread_input = [&] {
+    if (has_question && HasUnreadInput(context, options)) unread = true;
+    return unread.load();
+  };
+  if (has_unread_input()) return context.Fail(ExitCode::kUsage, kUnreadInput);
   if (absl::Status usable = CheckOutputFiles(options); !usable.ok()) {
     return context.Fail(ExitCode::kError, usable);
   }
   // A file can still fail later. The command then prints the answer first, and the error last.
   absl::Status id_file;
   AskOptions asking = options;
+  asking.cancels = [&] { return options.cancels() || has_unread_input(); };
   asking.on_round = [&](const RoundId& round) {
     if (!options.id_file.empty()) id_file = ReplaceFile(options.id_file, round.Hex() + "\n");
   };
   const auto result = InquireInConversation(context, asking, *std::move(question));
-  // A slow writer, such as `git diff`, fills the pipe only during the round.
-  if (!warned) WarnOfUnreadInput(context, options);
+  if (has_unread_input()) return context.Fail(ExitCode::kUsage, kUnreadInput);
   const auto* answered = std::get_if<Answered>(&result);
   const bool saves = answered != nullptr && !options.save.empty();
   const absl::Status proof_file =
       saves ? ReplaceFile(options.save, ProofFileOf(*answered)) : absl::OkStatus();
   ExitCode code = answered == nullptr
                       ? std::get<ExitCode>(result)
-                      : Report(context, options, *answered, saves && proof_file.ok());
+                      : PrintResult(context, options, *answered);
   if (!id_file.ok()) code = context.Fail(ExitCode::kError, id_file);
   if (proof_file.ok()) return code;
   return context.Fail(
@@ -461,6 +342,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask --committee 4 \"Name a prime above 100.\"",
                "decentctl ask --estimate --file question.txt",
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",
+               "decentctl ask \"Write a README for a to-do app\" > README.md",
                "git diff | decentctl ask \"Summarize this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
@@ -482,7 +364,8 @@ void AddAskCommands(CLI::App& app, Context& context) {
     const absl::Status files = CheckFileNames(context, *options, ask->remaining());
     if (!files.ok()) return context.Fail(ExitCode::kUsage, files);
     options->question = *std::move(question);
-    return RunRound(context, *ask, *options);
+    options->read_stdin |= HasOnlyInput(context, *ask, *options);
+    return RunRound(context, *options);
   });
   AddCheckCommand(app, context);
   AddReviewCommand(app, context);

@@ -157,7 +157,7 @@ ExitCode ReviewAndReport(const Context& context, const Options& options) {
 ExitCode RunCommand(const Context& context, Options options) {
   const bool is_push = options.selection.pushed_to.has_value();
   options.json |= options.format == "json";
-  options.interactive = options.short_form = true;
+  options.interactive = true;
   options.in_hook = is_push || IsStartedByGit();
   const ExitCode code = ReviewAndReport(context, options);
   if (is_push && code != ExitCode::kOk && code != ExitCode::kFindings) {

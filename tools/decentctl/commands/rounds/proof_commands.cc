@@ -183,7 +183,7 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     constexpr size_t kRowsBelow = 3;  // on the proof; the objections must stay in view with them
     Screen screen = context.screen;
     if (screen.height > kRowsBelow) screen.height -= kRowsBelow;
-    context.out << ShortReport(report, screen, "--explain", context.invocation);
+    context.out << DescribeAnswers(report, screen) << "\n" << ReportFooter(report, screen);
   } else {
     if (context.screen.terminal && !is_check) {
       context.out << DescribeAnswers(report, context.screen) << "\n";
