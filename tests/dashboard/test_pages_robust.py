@@ -148,7 +148,7 @@ class WithKeys(PagesTest):
         self.addCleanup(context.close)
         context.set_default_timeout(PATIENCE_MS)
         page = context.new_page()
-        page.goto(f"{self.server.origin}/#/ask")
+        page.goto(f"{self.server.origin}/#/chat")
         key = page.get_by_role("textbox", name="API key")
         key.fill(KeyClient.add(node, "dana").key)
         key.press("Enter")
@@ -171,7 +171,7 @@ class WithKeys(PagesTest):
         asked_for = []
         page.route("**/v1/*", lambda route: asked_for.append(route))
         with page.expect_request("**/v1/models"):
-            page.goto(f"{self.server.origin}/#/ask")
+            page.goto(f"{self.server.origin}/#/chat")
         question = page.get_by_role("textbox", name="Question")
         question.fill("Typed before the key.")
         for route in list(asked_for):

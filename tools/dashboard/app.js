@@ -14,7 +14,7 @@ const PAGES = [
   [/^#\/verify$/, () => import('./verify_page.js')],
 ];
 
-const ALIASES = new Map([['', '#/chat'], ['#/', '#/chat'], ['#/ask', '#/chat'], ['#/cost', '#/members']]);
+const ALIASES = new Map([['', '#/chat'], ['#/', '#/chat']]);
 
 const main = document.getElementById('main');
 let leaving = new AbortController();

@@ -114,7 +114,7 @@ function unrecordedPolicy({ roster, aggregate }) {
   if (roster.version3 || !aggregate?.assurance) return null;
   return h('p', { class: 'hint' }, 'The roster is older than version 3, so the proof does not ',
     'show whether the judges read everything, or what the client received. A node can have its ',
-    'own requirements and prose arguments, and nodes of release 0.1 deliver all calls.');
+    'own requirements and prose arguments, or deliver all calls.');
 }
 
 function summary(report, judges) {

@@ -5,7 +5,6 @@ import { cancelRound, followEvents, get, getOnce, postForEvents } from '../api.j
 import { findingsMarkdown, findingsOf } from '../check_findings.js';
 import { objectionInWords } from '../confidence_view.js';
 import { ranksOnly } from '../proof/input.js';
-import { objectionsOf } from '../proof/summary_words.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
 import { adviceOnSetup, failureInWords } from './failures.js';
@@ -281,7 +280,7 @@ class Asking {
       return await get(`/v1/responses/resp_${round}`, this.signal);
     } catch (error) {
       if (error.code !== 'response_not_found' || confidence.level === 'high') throw error;
-      const why = [confidence.text, ...objectionsOf(confidence).map(objectionInWords)].join(' ');
+      const why = [confidence.text, ...confidence.objections.map(objectionInWords)].join(' ');
       const message = `the answer is withheld: it is below the min_confidence of this node or API key. ${why}`;
       throw Object.assign(failure(message), { code: 'low_confidence' });
     }

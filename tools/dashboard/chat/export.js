@@ -2,7 +2,7 @@
 
 import { objectionInWords } from '../confidence_view.js';
 import { h, visible } from '../dom.js';
-import { levelInWords, objectionsOf } from '../proof/summary_words.js';
+import { levelInWords } from '../proof/summary_words.js';
 import { answerText, isCheck, quoted } from './request.js';
 
 // The file can reach a terminal, so invisible characters become their code points, as on the page.
@@ -35,7 +35,7 @@ function replyOf(turn) {
   const { model, winner, confidence, assurance } = answer.facts;
   const facts = [author(model, winner), confidence?.level && levelInWords(confidence), `round ${answer.round}`];
   return [
-    '## Council', ...objectionsOf(confidence).map((one) => `> ${literal(objectionInWords(one))}`),
+    '## Council', ...(confidence?.objections ?? []).map((one) => `> ${literal(objectionInWords(one))}`),
     assurance?.withheld ? '*The council has withheld a tool call.*' : closed(answerText(turn)),
     `*${facts.filter(Boolean).join(' · ')}*`,
   ];

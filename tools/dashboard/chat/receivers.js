@@ -2,19 +2,19 @@
 // node/asking/after_turn.h has the same rule, and tests/asking/after_turn.json tests both. A member is {name, model}. A turn has:
 //
 //   receivers  the members that it was sent to
-//   follows    {receivers} or, from an earlier release, {round}; null if it may go to everyone
+//   follows    {receivers}, or {round} after a turn without them (stored.js); null if it may go to everyone
 //   consent    {further, left, present}: the turn was not sent, and waits for the user's decision
 //
 // The conversation's `checkers` are the members to which the user has allowed to send it for a check.
 
-import { get, getBundle, getOnce } from '../api.js';
+import { get, getOnce } from '../api.js';
 import { fill, h, notice } from '../dom.js';
 import { estimateInWords } from '../format.js';
 import { member } from '../names.js';
 import { SAME_MEMBERS } from '../proof/nonce_marks.js';
-import { loadParts } from '../retries.js';
 import { answerText, isCheck, isRemembered, messagesOf } from './request.js';
 import { change, read } from './store.js';
+import { nodesInProof } from './stored.js';
 
 const isIn = (members, { name, model }) => members.some((one) => one.name === name && one.model === model);
 
@@ -57,16 +57,6 @@ export function followsAfter(turns) {
   return rounds.length > 0 ? { round: rounds.at(-1) } : followsAfter(turns.slice(0, -1));
 }
 
-async function receiversInProof(round, signal) {
-  try {
-    const { readBundle } = await loadParts(() => import('../proof/verify.js'), signal);
-    return membersOf((await readBundle(await getBundle(round, signal))).roster.nodes);
-  } catch (error) {
-    if (![404, 409, 410].includes(error.status)) throw error;
-    return [];  // the user decides
-  }
-}
-
 /** The fields of a turn before its first request. Throws an Error with `consent` if it needs one. */
 export async function addressed({ members, follows }, { data, can_choose: canChoose }, signal) {
   const present = membersOf(data);
@@ -76,7 +66,7 @@ export async function addressed({ members, follows }, { data, can_choose: canCho
   }
   const hasChanged = data.some(({ roster_epoch: epoch }) => epoch > 1);
   let known = follows?.receivers ?? present;
-  if (follows?.round && hasChanged) known = await receiversInProof(follows.round, signal);
+  if (follows?.round && hasChanged) known = membersOf(await nodesInProof(follows.round, signal));
   const further = present.filter((one) => !isIn(known, one));
   if (further.length === 0) return { receivers: present };
   const left = canChoose ? present.filter((one) => isIn(known, one)) : [];

@@ -3,6 +3,8 @@
 //
 // A conversation is {id, title, renamed, updated, turns}. request.js describes a turn.
 
+import { inPresentForm } from './stored.js';
+
 export const MAX_TITLE_LENGTH = 80;
 
 export function titleOf({ text, files }) {
@@ -81,7 +83,7 @@ export async function list() {
 
 export async function read(id) {
   const stored = await transact('readonly', (all) => resultOf(all.get(id))).catch(() => undefined);
-  return structuredClone(unsaved.get(id)) ?? stored;
+  return structuredClone(unsaved.get(id)) ?? inPresentForm(stored);
 }
 
 let changes = Promise.resolve();
@@ -100,7 +102,7 @@ async function write(id, edit) {
   let edited = false, next;
   const apply = (stored) => {
     edited = true;
-    next = edit(structuredClone(unsaved.get(id)) ?? stored);
+    next = edit(structuredClone(unsaved.get(id)) ?? inPresentForm(stored));
   };
   try {
     await transact('readwrite', async (all, titles) => {

@@ -11,7 +11,7 @@ import { markdown } from '../markdown/view.js';
 import { mergeNotice } from '../merge_notice.js';
 import { member, namesInProof, namesInReports, oneWord } from '../names.js';
 import { onTrustChange, relationTo, trustCouncil } from '../own_council.js';
-import { disputed, summaryOfConfidence } from '../proof/summary_words.js';
+import { disputed } from '../proof/summary_words.js';
 import { panelsOf, rankedAnswers, standingIn, withMissing } from '../report.js';
 import { continueButton } from './draft_card.js';
 import { isCheck, isUnrevised } from './request.js';
@@ -37,8 +37,7 @@ export function factsOf({ facts, absences = [] }, checked) {
     const hasResults = !['good_scores', 'weak_scores'].includes(facts.confidence?.basis);
     const results = facts.results.map((one) => ({ ...one, stated: hasResults && Boolean(one.claim) }));
     const confidence = checked?.state === 'invalid' ? null : facts.confidence;
-    // Conversations of earlier releases have stored no summary.
-    const summary = confidence && !facts.assurance?.withheld ? facts.summary ?? summaryOfConfidence(confidence) : null;
+    const summary = confidence && !facts.assurance?.withheld ? facts.summary : null;
     const absent = absences.filter(({ part }) => part === 'answer').map(({ agent }) => agent);
     return { ...facts, confidence, summary, absent, results: disputed(results, confidence?.basis), who: namesInReports([facts]) };
   }

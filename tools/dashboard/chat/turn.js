@@ -75,13 +75,10 @@ function keptDrafts(turn, choose) {
   return element;
 }
 
-// Earlier releases have stored these words in place of a cause.
-const hasCause = ({ cause }) => Boolean(cause) && cause !== 'absent or late';
-
 // A headline has the members that are missing without a known cause.
 function absenceHints(turn, hasLine) {
   const { absences = [] } = turn.answer, who = namesOfTurn(turn);
-  const shown = absences.filter((one) => hasCause(one) || !hasLine).map((one) => ({ ...one, agents: [one.agent], cause: hasCause(one) ? one.cause : '' }));
+  const shown = absences.filter((one) => one.cause || !hasLine).map((one) => ({ ...one, agents: [one.agent], cause: one.cause ?? '' }));
   return byCause(shown).map(({ agents, part, cause, original }) => h('div', { class: 'hint absence', 'data-absent': agents.join(' ') },
     `No ${part} from `, who.all(agents), cause && [': ', words(cause)], onRequest(original)));
 }

@@ -5,9 +5,6 @@ const MAX_NAMED_MEMBERS = 2;
 
 export const levelInWords = ({ level, basis }) => (basis === 'judges_reject' ? 'rejected by the judges' : `${level} confidence`);
 
-/** Conversations that release 0.4 has stored have at most one. */
-export const objectionsOf = (confidence) => confidence?.objections ?? [confidence?.objection].filter(Boolean);
-
 function causeInWords({ basis, agreeing, asked, result, objections = [] }, answers) {
   const objectors = [', no objection', ', but a judge objects'][objections.length] ?? ', but judges object';
   const agree = `${agreeing} of ${asked} agree on ${result ? JSON.stringify(result) : 'the result'}`;
@@ -34,7 +31,7 @@ function warningOf({ level, basis, text }) {
 /** A summary without the judges' scores of other answers. */
 export const summaryOfConfidence = (confidence, answers = confidence.asked) => ({
   headline: confidence.level && [levelInWords(confidence), causeInWords(confidence, answers)].filter(Boolean).join(': '),
-  warning: warningOf(confidence), detail: null, objections: objectionsOf(confidence), more_objections: 0,
+  warning: warningOf(confidence), detail: null, objections: confidence.objections ?? [], more_objections: 0,
   remark: null, other_results: [], revisable: false,
 });
 
@@ -47,7 +44,7 @@ export function objectorsInWords({ objections, more_objections: more }, judges) 
 
 // The headline's cause. It counts the answers instead of the asked members, so that an absence does not read as a disagreement.
 function causeInLine({ basis, agreeing, asked }, { headline, objections }, answers) {
-  // Earlier releases have stored other words. The line counts the objections itself.
+  // The line counts the objections itself.
   if (basis === 'good_scores') return causeInWords({ basis, objections }, answers).replace(/, but .*/, '');
   if (basis === 'unchecked') return 'not checked, because too few of these models are large enough to judge';
   const [, cause] = headline.match(/: (.*)/s) ?? [], [counts, only = '', quote] = cause?.match(/^(only )?\d+ of \d+ agree(?: on (".*"))?/s) ?? [];
