@@ -48,7 +48,7 @@ RUN cmake --preset optimised -DDECENTD_BUILD_TESTS=OFF -DDECENTD_BUILD_BENCH=OFF
     && cmake --build --preset optimised \
         -- -j "${JOBS:-$(bash -c '. deploy/lib/checks.sh && build_jobs')}"
 # What is only installed comes late, so that a changed page compiles nothing.
-COPY LICENSE README.md ./
+COPY CHANGELOG.md LICENSE README.md ./
 COPY deploy/examples deploy/examples
 RUN DESTDIR=/install cmake --install build/optimised --component decentd --strip
 

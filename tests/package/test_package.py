@@ -127,6 +127,7 @@ class Package(unittest.TestCase):
                          "/usr/share/decentd/prompts/judge_all.txt",
                          "/usr/share/decentd/verify.html",
                          "/usr/share/decentd/monitoring/alerts.yaml",
+                         "/usr/share/doc/decentd/CHANGELOG.md",
                          "/usr/share/doc/decentd/operate/SERVICE.md",
                          "/usr/share/doc/decentd/operate/OPERATIONS.md"):
                 self.assertTrue(machine.has(path), path)
