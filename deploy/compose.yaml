@@ -71,7 +71,7 @@ secrets:
   bob_passphrase: {file: "${DECENTD_SECRETS:-./secrets}/bob_passphrase"}
   carol_passphrase: {file: "${DECENTD_SECRETS:-./secrets}/carol_passphrase"}
   dave_passphrase: {file: "${DECENTD_SECRETS:-./secrets}/dave_passphrase"}
-  # The default is for a compose.env of version 0.1, whose members share one key.
+  # The default is for a compose.env whose members share one key.
   alice_model_api_key: {file: "${DECENTD_SECRETS:-./secrets}/${DECENTD_SECRET_1:-model_api_key}"}
   bob_model_api_key: {file: "${DECENTD_SECRETS:-./secrets}/${DECENTD_SECRET_2:-model_api_key}"}
   carol_model_api_key: {file: "${DECENTD_SECRETS:-./secrets}/${DECENTD_SECRET_3:-model_api_key}"}

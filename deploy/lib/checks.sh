@@ -78,13 +78,6 @@ jobs_in_memory() {
   echo $((jobs > 1 ? jobs : 1))
 }
 
-# is_earlier_build FOLDER: whether the quickstart of release 0.9 or earlier has configured this folder.
-# It then needs `cmake --fresh`, because a folder keeps its compiler.
-is_earlier_build() {
-  grep -qsx 'CMAKE_BUILD_TYPE:STRING=Release' "$1/CMakeCache.txt" &&
-    ! grep -qx 'DECENTD_OPTIMISE_ALL:BOOL=ON' "$1/CMakeCache.txt"
-}
-
 # has_broken_compiler FOLDER: whether the compiler of this build folder can no longer link a program.
 # An incomplete newer GCC can do this to Clang.
 has_broken_compiler() {

@@ -1,5 +1,5 @@
 # The council of deploy/compose: containers from deploy/compose.yaml. Source this file; it uses
-# say.sh, council.sh, folder.sh and the caller's variables.
+# say.sh, council.sh, folder.sh, stored.sh and the caller's variables.
 #
 #   $dir/settings          the options of the last run
 #   $dir/compose.env       the settings of docker-compose
@@ -45,7 +45,7 @@ nodes_with_volumes() {
 
 # Prints the additions to deploy/compose.yaml for $nodes nodes.
 more_services() {
-  local i services='' volumes='' secrets='' inner_port=8400 gateway_keys=''
+  local i services='' volumes='' secrets='' name
   for ((i = 5; i <= nodes; i++)); do
     services+="
   node$i: {extends: {file: '${root//\'/\'\'}/deploy/compose.base.yaml', service: node},
@@ -57,13 +57,10 @@ more_services() {
   node${i}_passphrase: {file: '\${DECENTD_SECRETS}/node${i}_passphrase'},
   node${i}_model_api_key: {file: '\${DECENTD_SECRETS}/node${i}_model_api_key'},"
   done
-  if [[ -e $dir/secrets/gateway_keys ]]; then # alice of release 31b3fe3 has a second listener
-    inner_port=8480 gateway_keys=gateway_keys
-    secrets+=" gateway_keys: {file: '\${DECENTD_SECRETS}/gateway_keys'}"
-  fi
+  for name in $(stored_secrets); do secrets+=" $name: {file: '\${DECENTD_SECRETS}/$name'}"; done
   local ports=''
-  [[ -z $gateway_port ]] || ports="'127.0.0.1:$gateway_port:$inner_port'"
-  services+=" alice: {ports: [$ports], secrets: [$gateway_keys]}"
+  [[ -z $gateway_port ]] || ports="'127.0.0.1:$gateway_port:8400'"
+  services+=" alice: {ports: [$ports], secrets: [$(stored_secrets)]}"
   printf 'services: {%s}\nvolumes: {%s}\nsecrets: {%s}\n' "$services" "$volumes" "$secrets"
 }
 
@@ -215,6 +212,7 @@ set_up_council() {
     fail "cannot set up the council; the reason is above. /council is $dir."
   read -r nodes local_size local_name local_file <<<"$result"
   make_api_key
+  give_key_to_stored_client
   write_compose_files
   printf '%s=%s\n' port "$port" gateway_port "$gateway_port" bin_dir "$bin_dir" jobs "$jobs" \
     >"$dir/settings.next"

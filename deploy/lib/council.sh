@@ -19,7 +19,7 @@ find_program() {
 # Converts $models to arguments of decentctl up. Each URL takes the next of $model_names, and the
 # first --scripted becomes four members.
 #
-# A single URL has the meaning of release 0.1, and sets only_url: it is the model of four members, it
+# A single URL sets only_url: it is the model of four members, it
 # replaces an earlier --scripted, and its server can be down.
 resolve_models() {
   local model urls=0 scripted='' words=("${models[@]}")

@@ -38,10 +38,6 @@ class Builds(ProjectTest):
         database = json.loads((self.root / "build/compile_commands.json").read_text())
         return [unit["command"].split() for unit in database]
 
-    def is_earlier_build(self):
-        script = f". {ROOT}/deploy/lib/checks.sh; is_earlier_build build"
-        return subprocess.call(["bash", "-c", script], cwd=self.root) == 0
-
     def test_without_a_type_the_build_is_optimised(self):
         (unit,) = self.units()
         self.assertIn("-O3", unit)
@@ -51,7 +47,6 @@ class Builds(ProjectTest):
         self.assertEqual(len(units), 3)
         self.assertIn("clang++", units[0][0])
         self.assertFalse([word for word in units[0] if word.startswith("-O")])
-        self.assertFalse(self.is_earlier_build())
 
     def test_an_incomplete_newer_gcc_leads_to_gcc(self):
         """Clang prefers the folder of a newer libgcc-N-dev, although it has no C++ library."""
@@ -108,12 +103,6 @@ class Builds(ProjectTest):
     def test_the_recipe_of_earlier_releases_still_optimises(self):
         (unit,) = self.units("--preset=release", "-DDECENTD_OPTIMISE_ALL=ON")
         self.assertIn("-O2", unit)
-        self.assertFalse(self.is_earlier_build())
-
-    def test_only_the_folder_of_an_earlier_quickstart_is_configured_again(self):
-        for option, expected in ("", True), ("DECENTD_OPTIMISE_ALL:BOOL=ON", False):
-            self.write("build/CMakeCache.txt", f"CMAKE_BUILD_TYPE:STRING=Release\n{option}\n")
-            self.assertEqual(self.is_earlier_build(), expected)
 
     def test_a_package_never_gets_the_programs_of_the_quick_build(self):
         shutil.copytree(ROOT / "deploy", self.root / "deploy")
