@@ -62,7 +62,7 @@ void KeepDescriptorsFromChildren() {
 
 std::optional<pid_t> BackgroundProcess::Pid() const {
   pid_t pid = 0;
-  std::string started, boot;  // the quickstart of version 0.1 wrote no boot id
+  std::string started, boot;  // a stored file can lack the boot id
   std::ifstream(pid_file) >> pid >> started >> boot;
   if (pid <= 1 || started.empty() || started != StartTimeOf(pid)) return std::nullopt;
   if (!boot.empty() && boot != BootId()) return std::nullopt;

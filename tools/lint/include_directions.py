@@ -52,12 +52,12 @@ MAY_INCLUDE = {
                      "node/core/aggregate/geometric_median.h", "node/core/aggregate/score_table.h",
                      "node/core/aggregate/guarded_duels.h", "node/core/aggregate/members_first.h"),
     "node/api/": (*REPORT, "node/http/", "storage/store.h", "node/core/canonical_arguments.h",
-                  "node/documents/", "node/spending/"),
+                  "node/documents/", "node/spending/", "node/stored/summaries.h"),
     "node/client/": (*REPORT, "node/http/"),
     "node/config/": (*SHARED, "node/api/http_options.h", "node/llm/model_options.h",
-                     "node/compat/settings.h", "node/process/", "node/spending/limits.h",
+                     "node/stored/settings.h", "node/process/", "node/spending/limits.h",
                      "node/spending/tariff.h"),
-    "node/compat/": (*REPORT, "node/api/", "node/config/", "node/http/", "storage/mem_store.h"),
+    "node/stored/": (*REPORT, "node/config/", "node/runtime/database/keys.h", "storage/store.h"),
     "node/metrics/": (*REPORT, "storage/", "node/llm/models.h", "node/spending/"),
     "node/runtime/": ("node/core/", "node/codec/", "node/proof/", "crypto/", "storage/", "decentd/",
                       "node/transport/links.h", "node/llm/models.h", "node/council/council.h",
@@ -73,6 +73,7 @@ MAY_INCLUDE = {
                          "node/api/parse_tools.h", "node/api/held_calls.h", "tools/cluster/",
                          "tools/evaluation/", "node/documents/", "node/history/",
                          "node/api/user_reply.h", "node/api/misplaced_choice.h", "node/help/",
+                         "node/stored/settings.h",
                          # `explain` shows the point that the paper's rule has found.
                          "node/core/aggregate/score_table.h",
                          # `doctor` calls the models as a node does.
@@ -96,7 +97,8 @@ LAYERS = {
     "node/api/": {"routes/": ANYTHING},
     "tools/decentctl/": {
         "command_line.cc": ANYTHING,
-        "": ("base/", "view/", "secrets/"),
+        "": ("base/", "view/", "secrets/", "stored/"),
+        "stored/": ANYTHING,  # each reader returns the present types of the folder that calls it
         "table/": ("asking/",),
         # The jobs know neither each other nor the commands.
         "batch/": ("asking/", "table/"),

@@ -185,7 +185,7 @@ std::string EncodeWithCheck(const std::string& answer_bytes, const CheckOfConver
   if (check.consented.empty() && check.turns.empty()) return answer_bytes;
   ByteWriter out;
   WriteStoredChoice(check.consented, out);
-  WriteLongText("", out);  // earlier releases have stored the last answer's findings here
+  WriteLongText("", out);  // the format's place for findings without a request
   WriteLongText(answer_bytes, out);
   for (const CheckTurns& one : check.turns) {
     WriteLongText(one.request, out);

@@ -16,24 +16,18 @@
 #include "node/process/file_lock.h"
 #include "node/text/text.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/asking/conversation_files.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/base/state_folder.h"
+#include "tools/decentctl/stored/conversations.h"
 
 namespace decentd {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kLatestPlace[] = "latest";
 constexpr std::string_view kTerminalPlace = "terminal-";
-constexpr char kConversationEnding[] = ".bundle";
-constexpr char kStoppedEnding[] = ".bundle.stopped";
-constexpr char kQuestionEnding[] = ".bundle.question";
-// Up to release 0.10, these marks took the place of the last question's record.
-constexpr char kUnansweredMark[] = ".bundle.unanswered", kChoiceMark[] = ".bundle.choice",
-               kUnsentMark[] = ".bundle.unsent", kTerminalMark[] = ".bundle.terminal";
-constexpr const char* kOldMarks[] = {kUnansweredMark, kChoiceMark, kUnsentMark, kTerminalMark};
 constexpr std::chrono::days kLifeOfForeignTerminal{30};
 constexpr char kLateAnswer[] = "a later question has replaced its conversation";
 
@@ -55,32 +49,11 @@ std::string AskerOfCommand() {
   return asker;
 }
 
-LastQuestion QuestionOfOldMarks(const std::string& stem) {
-  LastQuestion last;
-  last.is_unanswered = up::Exists(stem + kUnansweredMark);
-  const auto round = Digest::FromHex(ReadTextFile(stem + kUnansweredMark).value_or(""));
-  if (round) last.round = {*round};
-  last.choice = ReadTextFile(stem + kChoiceMark).value_or("");
-  if (last.choice.empty() && up::Exists(stem + kChoiceMark)) last.choice = kUnknownChoice;
-  const bool is_unsent = up::Exists(stem + kUnsentMark);
-  // Only the latest place has named its terminal.
-  const bool is_own = !stem.ends_with(kLatestPlace) ||
-                      ReadTextFile(stem + kTerminalMark).value_or("") == AskerOfCommand();
-  last.of_round = {.is_known = is_own && !is_unsent, .is_last = !is_unsent};
-  last.stored = last.of_round;
-  if (last.is_unanswered || !last.choice.empty()) last.stored = {false, false};
-  return last;
-}
-
-// WriteQuestion removes the marks, so an older program has written them after the record.
 LastQuestion ReadQuestion(const std::string& stem) {
-  const auto is_marked = [&](const char* mark) { return up::Exists(stem + mark); };
-  if (!up::Exists(stem + kQuestionEnding) || std::ranges::any_of(kOldMarks, is_marked)) {
-    return QuestionOfOldMarks(stem);
-  }
+  if (auto marked = QuestionOfMarks(stem, AskerOfCommand())) return *std::move(marked);
   const std::string bytes = ReadFileBytes(stem + kQuestionEnding, 1 << 20).value_or("");
   LastQuestion last = DecodeLastQuestion(bytes, AskerOfCommand());
-  // A full disk or an older program has left a record without times.
+  // A full disk can leave a record without times.
   if (struct stat file{}; last.begun == 0 && stat((stem + kQuestionEnding).c_str(), &file) == 0) {
     last.begun = static_cast<uint64_t>(absl::ToUnixNanos(absl::TimeFromTimespec(file.st_mtim)));
   }
@@ -99,7 +72,7 @@ void WriteQuestion(const std::string& stem, const LastQuestion& last) {
     std::ignore = write(emptied, bytes.data(), bytes.size());
     close(emptied);
   }
-  for (const char* mark : kOldMarks) unlink((stem + mark).c_str());
+  RemoveMarks(stem);
 }
 
 fs::path& FolderOfLastNote() {
@@ -109,27 +82,6 @@ fs::path& FolderOfLastNote() {
 
 bool HasConversationAt(const std::string& stem) {
   return up::Exists(stem + kStoppedEnding) || up::Exists(stem + kConversationEnding);
-}
-
-std::string NameOfCouncil(const PublicKey& client, const std::string& way) {
-  return Sha256(client.Hex() + way).Hex().substr(0, 32);
-}
-
-// Up to release 0.5, a council had one conversation, whose name depended on the roster's absolute
-// path. After a move, only its proof identifies it. Returns its path without an ending.
-fs::path OldConversation(const fs::path& all, const PublicKey& client, const OnlineSetup& setup) {
-  std::error_code ignored;
-  fs::path expected = all / NameOfCouncil(client, fs::canonical(setup.roster_file, ignored));
-  if (up::Exists(expected.string() + kConversationEnding)) return expected;
-  for (const fs::directory_entry& file : fs::directory_iterator(all, ignored)) {
-    if (file.path().extension() != kConversationEnding) continue;
-    const auto proof =
-        VerifyBundle(ReadFileBytes(file.path(), limits::kMaxBundleBytes).value_or(""), nullptr);
-    if (!proof.ok() || proof->query.client_key != client) continue;
-    const Digest& council = proof->roster.cluster_id();
-    if (setup.TrustedFor(council)->cluster_id() == council) return all / file.path().stem();
-  }
-  return expected;
 }
 
 }  // namespace
@@ -150,15 +102,7 @@ LastConversation::LastConversation(const OnlineSetup& setup) {
   }
   folder_ = state / "conversations" / NameOfCouncil(client, way);
   FindPlaces();
-  if (Exists()) return;
-  const std::string old =
-      setup.roster ? OldConversation(folder_.parent_path(), client, setup) : folder_;
-  // The conversation moves last, so that an interrupted move is repeated.
-  for (const char* ending :
-       {kUnsentMark, kUnansweredMark, kChoiceMark, kQuestionEnding, kConversationEnding}) {
-    if (!up::Exists(old + ending) || !MakeFolders(folder_).ok()) continue;
-    fs::rename(old + ending, StemOf(kLatestPlace) + ending, ignored);
-  }
+  if (!Exists()) AdoptSingleConversation(folder_, client, setup);
 }
 
 // A process that has asked a question through a command of its own is a script.
@@ -296,8 +240,7 @@ void LastConversation::NoteForAllCouncils(const QuestionEvent& event) {
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(state / "conversations", ignored)) {
     const fs::path& council = entry.path();
-    if (council.extension() == kConversationEnding) {  // as for OldConversation
-      const std::string stem = council.parent_path() / council.stem();
+    if (const std::string stem = StemOfSingleConversation(council); !stem.empty()) {
       WriteQuestion(stem, AfterOwnEvent(ReadQuestion(stem), event));
     } else if (council != noted && fs::is_directory(council, ignored)) {
       LastConversation(council).Note(event).IgnoreError();

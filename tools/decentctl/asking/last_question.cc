@@ -10,7 +10,7 @@ namespace decentd {
 namespace {
 
 constexpr std::string_view kLastQuestionStart = "decentd last question 2\n";
-constexpr std::string_view kStartWithoutTimes = "decentd last question 1\n";  // release 0.11
+constexpr std::string_view kStartWithoutTimes = "decentd last question 1\n";
 constexpr AnswerStanding kOlderAnswer{.is_known = false, .is_last = false};
 
 // For an event that stores a conversation. Another question can have begun in the meantime.

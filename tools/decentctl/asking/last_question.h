@@ -37,7 +37,7 @@ struct LastQuestion {
   std::string choice{};
   std::string answered_choice{};  // the same for the answered last question
   // As QuestionOrigin::time: of the last question that has begun, and of the last one that has a
-  // claim to the stored conversation. Zero in the records of release 0.11.
+  // claim to the stored conversation. Zero if the record lacks them.
   uint64_t begun = 0, asked = 0;
 };
 

@@ -80,9 +80,9 @@ bool CanHaveHadReceiver(const Roster& roster, const CouncilPlace& place, const J
 // A job's knowledge about the council of a run.
 enum class Acquaintance : uint8_t {
   kFirstRun,   // the job has asked no council
-  kNoRecords,  // a state of release 0.7: each council can be the job's own with new models
+  kNoRecords,  // a state without folders: each council can be the job's own with new models
   kRecorded,   // by its folder or a node's key
-  kPossible,   // a state of release 0.8: it can be a recorded council in another folder
+  kPossible,   // a state without all keys: it can be a recorded council in another folder
   kStranger,   // the job has certainly never asked it
 };
 
@@ -214,7 +214,7 @@ absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Ro
   context.Warn(PrintableLine(Concat("leaving out ", ListOfModels(change.further), ", where ",
                                     job.text, " has not gone before; to ask all members, add ",
                                     flag, job.is_trial ? "" : " once")));
-  // Release 0.7 has not stored whom the person declined.
+  // A stored state can lack whom the person has declined.
   if (lasting.chosen && lasting.declined.empty()) lasting.declined = change.further;
   return admitted;
 }

@@ -25,14 +25,14 @@ struct AskedFolder {
 };
 
 // The receivers of a job, as it stores them. It is `chosen` after the person has declined further
-// members. Release 0.7 has stored only the Audience.
+// members. A stored state can have only the Audience.
 struct JobAudience : Audience {
   // A first choice of members has left them out. It can have been a trial, so the person has yet
   // to accept or decline them.
   MemberList omitted{};
   MemberList declined{};
   std::map<std::string, AskedFolder> folders{};  // by CouncilPlace::id
-  // False if a release up to 0.8 has written the state. It has stored no keys, so the job can have
+  // False if the job has begun without recording the keys of councils. It can then have
   // asked a council that `folders` does not identify.
   bool has_all_keys = false;
 

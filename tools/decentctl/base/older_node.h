@@ -7,7 +7,7 @@
 
 namespace decentd::up {
 
-// "runs decentd 0.1.0, but this decentctl is 0.2.0", if a node of this version is older.
+// "runs decentd X, but this decentctl is Y", if a node of this version is older.
 std::optional<std::string> OlderThanThisProgram(const std::string& version);
 
 // The commands that restart the nodes of this roster's file.

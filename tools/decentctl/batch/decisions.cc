@@ -227,7 +227,7 @@ class DecisionMerge {
       if (!earlier_rows_.contains(key) || !earlier_.decisions.contains(decided)) continue;
       const RowAnchor& row = earlier_rows_.at(key);
       RowAnchor& anchor = earlier_.decisions.at(decided).anchor;
-      if (anchor.read == 0) anchor = row;  // release 0.6
+      if (anchor.read == 0) anchor = row;  // it was stored without an anchor
       anchor.read = row.read;
       anchor.is_alone &= row.is_alone;
     }

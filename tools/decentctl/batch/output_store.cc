@@ -101,7 +101,7 @@ std::string StemOfOutput(const std::string& state, const std::string& out) {
   return Concat(state, "/out-", Sha256(error ? out : path).Hex().substr(0, 16));
 }
 
-// Release 0.6 has stored none.
+// 0 if none is stored.
 uint64_t SerialOfOutput(const std::string& stem) {
   uint64_t serial = 0;
   return ParseNumber(ReadTextFile(stem + ".serial").value_or(""), serial) ? serial : 0;
@@ -185,7 +185,7 @@ std::optional<OutputRecord> OutputStore::Record() const try {
     const auto text = entry.at(1).get<std::string>();
     if (entry.size() > 2) {
       record.decisions[*key] = {text, KeyIn(entry, 2), AnchorIn(entry.at(3))};
-    } else {  // release 0.6
+    } else {  // an entry can have only its key and its text
       record.decisions[*key] = {text, *key};
       record.placed[*key] = *key;
     }

@@ -27,7 +27,7 @@ namespace decentd::evaluation {
 struct StoredDecision {
   std::string text{};
   Digest first_key{};  // as in OutputRecord
-  RowAnchor anchor{};  // release 0.6 has stored none
+  RowAnchor anchor{};  // empty if none is stored
 };
 
 struct OutputRecord {

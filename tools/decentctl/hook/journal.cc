@@ -83,30 +83,6 @@ absl::StatusOr<std::unique_ptr<LockedFolder>> LockFolderOf(const std::filesystem
   return LockedFolder::Open(file.parent_path(), unused);
 }
 
-absl::StatusOr<std::vector<SkippedEdit>> ReadEdits(const std::filesystem::path& file) {
-  const auto lines = ReadJournalLines(file, "");
-  if (!lines.ok()) return lines.status();
-  std::vector<SkippedEdit> edits;
-  size_t read = 0;
-  for (const JournalLine& line : *lines) {
-    read = std::max<size_t>(read, CountAt(line, {"read"}).value_or(0));
-    if (!line.contains("call")) continue;
-    edits.push_back({.call = TextAt(line, {"call"}),
-                     .call_id = TextAt(line, {"call_id"}),
-                     .session = TextAt(line, {"session"}),
-                     .number = CountAt(line, {"number"}).value_or(edits.size() + 1)});
-    for (const auto& name : ItemsAt(line, {"files"}))
-      edits.back().files.push_back(TextAt(name, {}));
-  }
-  for (SkippedEdit& edit : edits) edit.was_read = edit.number <= read;
-  return edits;
-}
-
-void AppendEdit(std::vector<SkippedEdit>& edits, SkippedEdit edit) {
-  edit.number = edits.empty() ? 1 : edits.back().number + 1;
-  edits.push_back(std::move(edit));
-}
-
 JudgedCall CallOfLine(const JournalLine& line) {
   const auto count = [&](const char* name) { return CountAt(line, {name}).value_or(0); };
   return {.id = TextAt(line, {"id"}),
@@ -198,7 +174,7 @@ absl::Status Journal::Allow(const JudgedCall& call, size_t last_edit) const {
 
 bool Journal::TakeAllowance(const std::string& fingerprint, size_t last_edit) const {
   const std::filesystem::path file = FileFor("allowed", fingerprint);
-  const auto lines = ReadJournalLines(file, "last_edit");  // none in a file of release 0.4
+  const auto lines = ReadJournalLines(file, "last_edit");
   const bool is_valid = IsYoungerThan(file, kAllowanceLife) && lines.ok() &&
                         (lines->empty() || CountAt(lines->back(), {"last_edit"}) >= last_edit);
   return unlink(file.c_str()) == 0 && is_valid;  // succeeds for one of several concurrent hooks
@@ -222,6 +198,30 @@ bool Journal::IsPaused() const {
   return lines.ok() && !lines->empty() &&
          CountAt(lines->back(), {"end_unix_ms"}) >
              static_cast<uint64_t>(absl::ToUnixMillis(absl::Now()));
+}
+
+absl::StatusOr<std::vector<SkippedEdit>> Journal::ReadEdits(const std::filesystem::path& file) {
+  const auto lines = ReadJournalLines(file, "");
+  if (!lines.ok()) return lines.status();
+  std::vector<SkippedEdit> edits;
+  size_t read = 0;
+  for (const JournalLine& line : *lines) {
+    read = std::max<size_t>(read, CountAt(line, {"read"}).value_or(0));
+    if (!line.contains("call")) continue;
+    edits.push_back({.call = TextAt(line, {"call"}),
+                     .call_id = TextAt(line, {"call_id"}),
+                     .session = TextAt(line, {"session"}),
+                     .number = CountAt(line, {"number"}).value_or(edits.size() + 1)});
+    for (const auto& name : ItemsAt(line, {"files"}))
+      edits.back().files.push_back(TextAt(name, {}));
+  }
+  for (SkippedEdit& edit : edits) edit.was_read = edit.number <= read;
+  return edits;
+}
+
+void Journal::AppendEdit(std::vector<SkippedEdit>& edits, SkippedEdit edit) {
+  edit.number = edits.empty() ? 1 : edits.back().number + 1;
+  edits.push_back(std::move(edit));
 }
 
 absl::Status Journal::ChangeEdits(
@@ -254,21 +254,6 @@ absl::Status Journal::AddEdit(const std::string& project, SkippedEdit edit) cons
     return unread <= kMaxUnreadEditBytes ? absl::OkStatus()
                                          : absl::ResourceExhaustedError("too many unread edits");
   });
-}
-
-absl::Status Journal::AdoptEdits(const std::string& project, const std::string& session) const {
-  const std::filesystem::path file = FileFor("edits", session);
-  absl::StatusOr<std::vector<SkippedEdit>> old = ReadEdits(file);
-  if (!old.ok() || old->empty()) return old.status();
-  absl::Status moved = ChangeEdits(project, [&](std::vector<SkippedEdit>& edits) {
-    for (SkippedEdit& edit : *old) {
-      edit.session = session;
-      if (!edit.was_read) AppendEdit(edits, edit);
-    }
-    return absl::OkStatus();
-  });
-  if (moved.ok()) unlink(file.c_str());
-  return moved;
 }
 
 absl::StatusOr<std::vector<SkippedEdit>> Journal::Edits(const std::string& project) const {

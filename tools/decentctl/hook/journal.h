@@ -61,7 +61,7 @@ class Journal {
 
   // Gives the edit its number. Fails if the unread edits would exceed kMaxUnreadEditBytes.
   absl::Status AddEdit(const std::string& project, SkippedEdit edit) const;
-  // Release 0.4 has stored the edits by session. Moves them to the project.
+  // Moves the edits that are stored by session to the project (stored/hook_edits.cc).
   absl::Status AdoptEdits(const std::string& project, const std::string& session) const;
   // All unread edits and the latest other ones, the oldest first.
   absl::StatusOr<std::vector<SkippedEdit>> Edits(const std::string& project) const;
@@ -72,6 +72,8 @@ class Journal {
   bool WasInstalled(const std::string& command) const;
 
  private:
+  static absl::StatusOr<std::vector<SkippedEdit>> ReadEdits(const std::filesystem::path& file);
+  static void AppendEdit(std::vector<SkippedEdit>& edits, SkippedEdit edit);
   absl::Status ChangeEdits(
       const std::string& project,
       const std::function<absl::Status(std::vector<SkippedEdit>&)>& change) const;

@@ -25,7 +25,7 @@ Query QueryForJudges() {
   return judgement;
 }
 
-// Commands of earlier releases name only the models, or nothing.
+// A command can name only the models, or nothing.
 absl::StatusOr<Audience> JudgesIn(const Roster& roster, const HookOptions& options) {
   const auto allows = [](const std::vector<std::string>& named, const std::string& name) {
     return named.empty() || name.empty() || std::ranges::count(named, name) > 0;

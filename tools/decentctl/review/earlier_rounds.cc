@@ -14,8 +14,7 @@
 namespace decentd::review {
 namespace {
 
-constexpr char kRoundRecords[] = "rounds", kContextRecord[] = "context";
-constexpr char kReceiversAreStored[] = "receivers_are_stored";  // a field that release 0.6 lacks
+constexpr char kContextRecord[] = "context";
 
 // A member with another model or server has another name. Each release can have other prompts.
 std::string ReviewersOf(const OnlineSetup& setup, const Query& query) {
@@ -42,23 +41,6 @@ SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round) {
   if (found == nullptr || !found->bundle.authenticated || !found->bundle.query.review)
     return nullptr;
   return std::make_shared<CheckedBundle>(std::move(found->bundle));
-}
-
-std::vector<RecordedRound> RoundsOfRelease06() {
-  std::multimap<std::filesystem::file_time_type, RecordedRound, std::greater<>> by_time;
-  for (const Records& records : Records::OfAllOwners(kRoundRecords)) {
-    for (const std::string& name : records.Names()) {
-      const Json record = records.Read(name);
-      const std::vector<std::string> rounds = TextsIn(record, "rounds");
-      if (rounds.empty() || record.contains(kReceiversAreStored)) continue;
-      if (const auto id = Digest::FromHex(rounds.back()))
-        by_time.emplace(records.TimeOf(name),
-                        RecordedRound{RoundId{*id}, TextsIn(record, "pieces")});
-    }
-  }
-  std::vector<RecordedRound> rounds;
-  for (const auto& [time, round] : by_time) rounds.push_back(round);
-  return rounds;
 }
 
 void ForgetRounds(const std::set<std::string>& rounds) {

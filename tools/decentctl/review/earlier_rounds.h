@@ -30,14 +30,9 @@ struct Task {
 // Null unless a node has a valid proof of a trusted roster.
 SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round);
 
-struct RecordedRound {
-  RoundId id{};
-  std::vector<std::string> pieces{};  // their ids
-};
-
-// The rounds that release 0.6 has recorded, for any clone. It has stored neither their receivers
-// nor their open findings. The newest come first.
-std::vector<RecordedRound> RoundsOfRelease06();
+// The kind of the records of rounds. Their field kReceiversAreStored shows that the clone has
+// records of its receivers and of its open findings.
+inline constexpr char kRoundRecords[] = "rounds", kReceiversAreStored[] = "receivers_are_stored";
 
 // No review reuses these rounds any longer. The ids are hexadecimal.
 void ForgetRounds(const std::set<std::string>& rounds);

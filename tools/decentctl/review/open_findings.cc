@@ -99,23 +99,6 @@ void AppendUnshown(std::vector<Finding> earlier, const Dismissals& dismissals,
 
 }  // namespace
 
-std::vector<Finding> FindingsOfRelease06(const Division& division, const ProofSource& fetch) {
-  std::vector<Finding> findings;
-  for (const RecordedRound& round : RoundsOfRelease06()) {
-    Part unchanged;
-    for (const Piece& piece : division.pieces()) {
-      if (std::ranges::count(round.pieces, piece.id) > 0) unchanged.push_back(&piece);
-    }
-    const SharedProof proof = unchanged.empty() ? nullptr : fetch(round.id);
-    if (!proof) continue;
-    for (const ListedFinding& listed : FindingsOf(*proof).findings) {
-      Finding finding = Identify(listed, unchanged, round.id);
-      if (listed.place.line == 0 || !finding.places.empty()) findings.push_back(std::move(finding));
-    }
-  }
-  return findings;
-}
-
 OpenFindings::OpenFindings(const std::string& repository, const Change& change,
                            std::optional<Severity> gate)
     : records_("open", repository), change_(change), gate_(gate) {

@@ -18,9 +18,6 @@ namespace decentd::review {
 // Returns null if no node has the proof.
 using ProofSource = std::function<SharedProof(const RoundId&)>;
 
-// The findings that release 0.6 has reported in pieces which the change still has.
-std::vector<Finding> FindingsOfRelease06(const Division& division, const ProofSource& fetch);
-
 class OpenFindings {
  public:
   // `gate`: the severity from which a finding blocks this review. `change` must outlive the object.

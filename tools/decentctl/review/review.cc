@@ -11,6 +11,7 @@
 #include "tools/decentctl/review/clone_receivers.h"
 #include "tools/decentctl/review/open_findings.h"
 #include "tools/decentctl/review/session.h"
+#include "tools/decentctl/stored/reviews.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -185,7 +186,7 @@ void UpdateOpenFindings(const Context& context, const Options& options, const Op
     PutSilentNodesLast(*setup);
     return FetchReview(*setup, round);
   };
-  absl::Status kept = open.Keep(FindingsOfRelease06(division, fetch), /*has_focus=*/false);
+  absl::Status kept = open.Keep(FindingsInProofs(division, fetch), /*has_focus=*/false);
   // An interrupted review, or one that lacks a member, is no second opinion.
   if (options.again && result.failure == ExitCode::kOk &&
       std::ranges::none_of(result.members, &Reviewer::missing)) {

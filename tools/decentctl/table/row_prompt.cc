@@ -167,7 +167,7 @@ absl::StatusOr<Json> AnswerForm::ValueOf(const std::string& answer) const {
       value.is_object() ? llm::SchemaViolation(nlohmann::json(schema_), nlohmann::json(value))
                         : "it is no JSON object";
   if (!violation.empty()) return InvalidArgument("the answer has another form: ", violation);
-  // Nodes of earlier releases keep their model's order.
+  // A stored proof can have the labels in its model's order.
   if (multiple_)
     return ParseJson<Json>(llm::WithExactLabels(nlohmann::json(schema_), answer, true))
         .at("answer");

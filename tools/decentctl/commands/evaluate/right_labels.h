@@ -1,4 +1,4 @@
-// Reads the labels in a cell of the answer column. Files for release 0.5 can have "Team: bug" or
+// Reads the labels in a cell of the answer column. Users' files can have "Team: bug" or
 // "bug (a crash)", and must keep their meaning. These forms are frozen: add no word to them, and
 // apply them to no reply of a model. Pure.
 #pragma once

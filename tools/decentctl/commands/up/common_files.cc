@@ -24,7 +24,7 @@ std::vector<NodeRosters> RostersOfNodes(const Site& site, size_t count) {
   return nodes;
 }
 
-// No value for the nodes of release 0.7. LoadNameRecord then reads their former settings.
+// No value if the nodes have no copy. LoadNameRecord then reads their former settings.
 std::optional<std::string> NamesAtNodes(const Site& site, size_t nodes) {
   std::map<std::string, size_t> counts;
   for (size_t i = 0; i < nodes; ++i) {

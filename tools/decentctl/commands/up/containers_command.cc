@@ -92,7 +92,7 @@ absl::StatusOr<std::vector<NodeConfig>> PlanModelKeys(const Site& site,
       }
     } else if (!stored.empty()) {
       continue;
-    } else if (!site.secrets.empty()) {  // version 0.1 had one key for all members
+    } else if (!site.secrets.empty()) {  // the folder can have one key for all members
       key = ReadApiKeyFile(site.secrets / kModelKeySecret).value_or("");
     }
     plan.files.push_back({file, key.empty() ? kNoKey : key, /*secret=*/true});

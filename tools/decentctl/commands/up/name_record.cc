@@ -6,6 +6,7 @@
 #include "node/config/files.h"
 #include "node/core/check.h"
 #include "tools/decentctl/commands/up/members.h"
+#include "tools/decentctl/stored/model_names.h"
 
 namespace decentd::up {
 namespace {
@@ -15,18 +16,6 @@ constexpr char kUnknownDigest[] = "-";
 std::string SpareName(size_t number) {
   constexpr const char* kNames[] = {"erin", "frank", "grace", "heidi", "ivan", "judy"};
   return number < std::size(kNames) ? kNames[number] : Concat("member", number + 5);
-}
-
-// Up to release 0.5, a node has kept its name. Its folder has the traces of its models.
-std::vector<NamedModel> FormerModels(const Site& site, size_t node) {
-  std::vector<NamedModel> models;
-  const std::string applied = ReadTextFile(site.Folder(node) / "models.applied").value_or("");
-  for (const std::string_view line : Split(applied, '\n')) {
-    const std::vector<std::string_view> fields = Split(line, '\t');
-    if (fields.size() != 2 || fields[1].empty()) continue;
-    models.push_back({.digest = std::string(fields[0]), .family = std::string(fields[1])});
-  }
-  return models;
 }
 
 // An address or a command can contain a secret. The council's own servers move with its ports.
@@ -43,15 +32,6 @@ std::string DigestOfSections(const Site& site, const NodeConfig& config) {
     }
   }
   return Sha256(text).Hex();
-}
-
-void RetireCopies(const Site& site, size_t node, NameRecord& record) {
-  const std::string path = site.Config(node);
-  for (int copy = 1; Exists(Concat(path, ".", copy)); ++copy) {
-    const auto old = LoadNodeConfig(Concat(path, ".", copy));
-    if (!old.ok() || ModelLabel(old->config).empty()) continue;
-    record.Retire({DigestOfModels(site, old->config), old->config.name, ModelLabel(old->config)});
-  }
 }
 
 }  // namespace
