@@ -70,4 +70,3 @@ nav:
       - internals/SIMULATION.md
       - internals/EVALUATION.md
       - internals/PERFORMANCE.md
-      - internals/COMPATIBILITY.md

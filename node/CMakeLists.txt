@@ -1,5 +1,5 @@
 foreach(room text json process documents core log codec proof spending history council asking report config llm transport http api
-             client metrics runtime compat daemon help)
+             client metrics runtime daemon stored help)
   add_subdirectory(${room})
 endforeach()
 

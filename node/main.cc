@@ -43,9 +43,9 @@ void Warn(const std::string& line) {
   if (poll(&output, 1, 0) == 1) std::cerr << "decentd: warning: " + line + "\n";
 }
 
-bool IsComplete(const decentd::NodeConfig& config) {
-  decentd::NodeCheck check = decentd::CheckNode(config, decentd::ProcessEnvironment());
-  decentd::WarnOfOldNames(config, decentd::ProcessEnvironment(), check.warnings);
+bool IsComplete(const decentd::LoadedNodeConfig& loaded) {
+  decentd::NodeCheck check = decentd::CheckNode(loaded.config, decentd::ProcessEnvironment());
+  decentd::WarnOfOldNames(loaded, decentd::ProcessEnvironment(), check.warnings);
   for (const std::string& line : check.problems) std::cerr << "decentd: error: " << line << "\n";
   for (const std::string& line : check.warnings) Warn(line);
   return check.problems.empty();
@@ -145,7 +145,7 @@ int main(int argc, char** argv) {
   if (health || ready) return Health(loaded->config, ready);
   if (reload) return Reload(loaded->config);
   // Also before each start, because systemd does not restart a service that ends with 78.
-  if (!IsComplete(loaded->config)) return kExitConfiguration;
+  if (!IsComplete(*loaded)) return kExitConfiguration;
   if (check) {
     std::cout << "The configuration of " << loaded->config.name << " is valid.\n";
     return 0;

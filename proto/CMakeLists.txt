@@ -37,4 +37,3 @@ decentd_proto(peer_proto GRPC PROTOS decentd/peer/v1/peer.proto DEPS types_proto
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/decentd/peer/v1/peer.grpc.pb.cc
                             PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 decentd_proto(store_proto PROTOS decentd/store/v1/store.proto DEPS types_proto)
-decentd_proto(client_proto GRPC PROTOS decentd/client/v1/client.proto DEPS types_proto)

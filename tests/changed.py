@@ -23,7 +23,7 @@ MODULES = (
     ("node/core/aggregate", "tests/(aggregate|selection)"),
     ("node/council/", "tests/(api|asking)"),
     ("node/report/", "tests/api"),
-    ("node/compat/", "config_test|e2e_old_clients"),
+    ("node/stored/", "config_test|e2e_stored_settings"),
     ("node/process/", "llm_test|documents_test"),
     ("node/help/", "e2e_help"),
     ("node/documents/", "documents_test|e2e_documents"),

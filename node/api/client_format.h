@@ -90,7 +90,7 @@ struct RequestContext {
   std::function<std::vector<NotedRound>(const std::string&)> find_noted = [](const std::string&) {
     return std::vector<NotedRound>();
   };
-  // The receivers of a summary of release 0.10 that names none, if its round is gone.
+  // The receivers of a summary that names none, if its round is gone.
   MemberList members_at_upgrade{};
   std::optional<MemberList> member_limit{};  // of the client's API key
 };

@@ -225,7 +225,7 @@ std::vector<std::pair<std::string, std::string>> TurnsOf(std::span<const ChatMes
     const std::string role = message.role == "system" ? "user" : message.role;
     std::string text = absl::StrReplaceAll(message.content, {{kMissingPart, ""}});
     if (role == "user") text = WithoutClientBlocks(text);
-    // In rounds of earlier releases, a note has no calls.
+    // In a stored round, a note can lack its calls.
     if (role == "assistant") text.resize(std::min(text.size(), text.find(kQuestionNote)));
     for (const ToolCall& call : message.tool_calls) Append(text, call.name, call.arguments);
     std::erase_if(text, absl::ascii_isspace);

@@ -78,6 +78,7 @@ struct HttpOptions {
   // same content.
   std::string api_keys_file, api_keys_env;
   std::string access_file{};              // with the further keys of `decentctl access`, if it exists
+  bool always_needs_key = false;          // also without these three, so that no client is admitted
   ClientLimits limits;                    // of each key without limits of its own
   ToolPolicy tool_policy;                 // for all clients
   // Of a chat. OpenAI's clients try three times for 600 s, and each attempt joins the same round.
@@ -89,7 +90,8 @@ struct HttpOptions {
 
   // Also if the files list no key. Otherwise, `listen` must be loopback.
   bool needs_key() const {
-    return !api_keys_file.empty() || !api_keys_env.empty() || !access_file.empty();
+    return always_needs_key || !api_keys_file.empty() || !api_keys_env.empty() ||
+           !access_file.empty();
   }
 };
 

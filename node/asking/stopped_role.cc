@@ -9,11 +9,10 @@
 namespace decentd {
 namespace {
 
-// A member counts as reachable for seconds after its end, but loses its path immediately. Nodes of
-// early releases report no paths.
+// A member counts as reachable for seconds after its end, but loses its path immediately.
 NodeSet StoppedNodesIn(const NodeStatus& status, const Roster& roster) {
   NodeSet stopped = UnreachableIn(status, roster);
-  if (status.paths.empty() || status.cluster_id != roster.cluster_id()) return stopped;
+  if (status.cluster_id != roster.cluster_id()) return stopped;
   for (NodeIndex node{0}; node.value < roster.n(); ++node.value) {
     const std::string& name = roster.node(node).name;
     if (name != status.name && std::ranges::count(status.paths, name, &MemberPath::name) == 0) {

@@ -12,6 +12,7 @@
 #include "node/config/key_limits.h"
 #include "node/config/node_config.h"
 #include "node/config/units.h"
+#include "node/stored/settings.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -208,10 +209,10 @@ absl::StatusOr<ApiKeys> ReadApiKeys(const HttpOptions& http, const Environment& 
   return LoadKeys(http, environment, ignored);
 }
 
-void WarnOfOldNames(const NodeConfig& config, const Environment& environment,
+void WarnOfOldNames(const LoadedNodeConfig& loaded, const Environment& environment,
                     std::vector<std::string>& warnings) {
-  warnings.insert(warnings.end(), config.old.warnings.begin(), config.old.warnings.end());
-  LoadKeys(config.http, environment, warnings).IgnoreError();
+  warnings.insert(warnings.end(), loaded.warnings.begin(), loaded.warnings.end());
+  LoadKeys(loaded.config.http, environment, warnings).IgnoreError();
 }
 
 }  // namespace decentd

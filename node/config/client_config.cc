@@ -5,6 +5,7 @@
 
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
+#include "node/stored/settings.h"
 #include "node/text/text.h"
 #include "node/config/yaml_document.h"
 
@@ -36,17 +37,12 @@ absl::StatusOr<LoadedClientConfig> ParseClientConfig(std::string_view text,
   reader.Path("passphrase_file", config.passphrase_file, Need::kOptional);
   reader.Path("api_key_file", config.api_key_file, Need::kOptional);
   std::vector<std::string> warnings;
-  const std::string scheme = ReadOldScheme(reader, warnings);
-  for (std::string& node : config.nodes) node = WithScheme(scheme, node);
+  TranslateClientTls(reader, config.nodes, warnings);
   reader.Path("tls_authority", config.tls_authority, Need::kOptional);
   reader.Finish();
   const absl::Status status = report.ToStatus();
   if (!status.ok()) return status;
   return LoadedClientConfig{std::move(config), report.settings(), std::move(warnings)};
-}
-
-std::string WithScheme(const std::string& scheme, const std::string& address) {
-  return address.find("://") == std::string::npos ? scheme + address : address;
 }
 
 absl::StatusOr<LoadedClientConfig> LoadClientConfig(const std::string& path) {

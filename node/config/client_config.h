@@ -26,9 +26,6 @@ struct LoadedClientConfig {
   std::vector<std::string> warnings;
 };
 
-// Puts `scheme`, such as "https://", before an address that has none.
-std::string WithScheme(const std::string& scheme, const std::string& address);
-
 // INVALID_ARGUMENT contains one line "file:line:column: message" for each problem. The result has
 // the paths joined to the folder of `file`.
 absl::StatusOr<LoadedClientConfig> ParseClientConfig(std::string_view text,

@@ -15,7 +15,7 @@ std::vector<std::string> EarlierRosterFiles(const std::string& file);
 // Adds one to them.
 absl::Status KeepEarlierRoster(const std::string& file, const Roster& roster);
 
-// Hooks of releases before 0.6 do not name their judges. They ask those of the roster in this file.
+// A hook whose command names no judges asks those of the roster in this file.
 std::string RosterFileOfHooks(const std::string& file);
 // Writes that file, unless it exists.
 absl::Status KeepRosterForHooks(const std::string& file, const Roster& roster);

@@ -16,6 +16,17 @@ void ReadTls(MapReader& reader, HttpOptions& http) {
   }
 }
 
+void ReadListener(MapReader& reader, HttpOptions& http) {
+  const std::optional<HostPort> listen = ReadListen(reader, http.listen, Need::kOptional);
+  ReadTls(reader, http);
+  const bool exposed = listen && !IsLoopback(listen->host);
+  if (exposed && http.tls_key.empty() && !http.insecure) {
+    reader.ProblemAt("listen",
+                     "other machines could connect to this address without TLS; set "
+                     "tls_certificate and tls_key, or insecure: true if a proxy provides TLS");
+  }
+}
+
 void ReadLimit(MapReader& reader, const NamedLimit& limit, uint32_t& value) {
   reader.Number(limit.name, value, limit.min, limit.max, Need::kOptional);
 }
@@ -72,17 +83,6 @@ std::optional<HostPort> ReadListen(MapReader& reader, std::string& out, Need nee
   if (address.ok()) return *address;
   reader.ProblemAt("listen", MessageOf(address.status()));
   return std::nullopt;
-}
-
-void ReadListener(MapReader& reader, HttpOptions& http) {
-  const std::optional<HostPort> listen = ReadListen(reader, http.listen, Need::kOptional);
-  ReadTls(reader, http);
-  const bool exposed = listen && !IsLoopback(listen->host);
-  if (exposed && http.tls_key.empty() && !http.insecure) {
-    reader.ProblemAt("listen",
-                     "other machines could connect to this address without TLS; set "
-                     "tls_certificate and tls_key, or insecure: true if a proxy provides TLS");
-  }
 }
 
 absl::Status CheckWrittenPolicy(const ToolPolicy& policy) {

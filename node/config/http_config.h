@@ -13,9 +13,6 @@ namespace decentd {
 // Reads the key `listen`. Returns no value if it is empty or invalid.
 std::optional<HostPort> ReadListen(MapReader& reader, std::string& out, Need need);
 
-// Reads `listen` and its TLS settings.
-void ReadListener(MapReader& reader, HttpOptions& http);
-
 // As CheckToolPolicy, and rejects entries that cannot be meant as names, such as true or "pay" with
 // its quotes. They would leave the intended tools without protection.
 absl::Status CheckWrittenPolicy(const ToolPolicy& policy);

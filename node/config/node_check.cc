@@ -209,7 +209,7 @@ class Checker {
     const absl::StatusOr<HostPort> listen = ParseHostPort(config_.http.listen, true);
     if (config_.http.needs_key()) {
       if (keys->empty()) Warn("no API key is listed, so the node rejects all clients; ", kAddKey);
-    } else if (listen.ok() && !IsLoopback(listen->host) && !config_.old.clients_are_http) {
+    } else if (listen.ok() && !IsLoopback(listen->host)) {
       Problem("http.listen: other machines could connect to this address without an API key; ",
               kAddKey, ", set api_keys, or listen on 127.0.0.1");
     }

@@ -10,6 +10,7 @@
 #include "node/config/model_config.h"
 #include "node/config/spending_config.h"
 #include "node/text/host_port.h"
+#include "node/stored/settings.h"
 #include "node/text/text.h"
 #include "node/config/units.h"
 #include "node/config/yaml_document.h"
@@ -64,9 +65,8 @@ void ReadPeers(MapReader reader, NodeConfig& config) {
   reader.Finish();
 }
 
-NodeConfig ReadNode(MapReader& reader, OldSettings old) {
+NodeConfig ReadNode(MapReader& reader) {
   NodeConfig config;
-  config.old = std::move(old);
   reader.String("name", config.name, Need::kRequired);
   if (const absl::Status name = CheckNodeName(config.name); !config.name.empty() && !name.ok()) {
     reader.ProblemAt("name", MessageOf(name));
@@ -98,10 +98,12 @@ absl::StatusOr<LoadedNodeConfig> ParseNodeConfig(std::string_view text, const st
   if (!document.ok()) return document.status();
   ReadReport report(file);
   MapReader reader(&*document, "", report);
-  NodeConfig config = ReadNode(reader, TranslateNodeSettings(*document, report));
+  SettingsTranslation translation = TranslateNodeSettings(*document, report);
+  NodeConfig config = ReadNode(reader);
+  config.http.always_needs_key = translation.needs_key;
   const absl::Status status = report.ToStatus();
   if (!status.ok()) return status;
-  return LoadedNodeConfig{std::move(config), report.settings()};
+  return LoadedNodeConfig{std::move(config), report.settings(), std::move(translation.warnings)};
 }
 
 absl::StatusOr<LoadedNodeConfig> LoadNodeConfig(const std::string& path) {

@@ -11,7 +11,6 @@
 
 #include "absl/status/statusor.h"
 #include "node/api/http_options.h"
-#include "node/compat/settings.h"
 #include "node/config/yaml_reader.h"
 #include "node/llm/model_options.h"
 #include "node/spending/limits.h"
@@ -57,13 +56,13 @@ struct NodeConfig {
   LimitsConfig limits;
   RetentionConfig retention;
   LogConfig log;
-  OldSettings old;
   spending::Config spending{};
 };
 
 struct LoadedNodeConfig {
   NodeConfig config;
   std::vector<Setting> settings;  // all effective values with their origins
+  std::vector<std::string> warnings{};  // about settings that were translated
 };
 
 // INVALID_ARGUMENT contains one line "file:line:column: message" for each problem. Relative paths
@@ -82,8 +81,8 @@ Environment ProcessEnvironment();
 // FAILED_PRECONDITION if the variable is not set. Else the errors of ReadTextFile.
 absl::StatusOr<ApiKeys> ReadApiKeys(const HttpOptions& http, const Environment& environment);
 
-// Adds a warning for each name of an earlier release in node.yaml and among the API keys.
-void WarnOfOldNames(const NodeConfig& config, const Environment& environment,
+// Adds the warnings about translated settings of node.yaml and of the API keys.
+void WarnOfOldNames(const LoadedNodeConfig& loaded, const Environment& environment,
                     std::vector<std::string>& warnings);
 
 // The backend's API key, or an empty text if none is configured. A stored key replaces an unset or

@@ -16,7 +16,7 @@ namespace decentd {
 
 // An effective value and its origin: "node.yaml:12", "default" or "environment NAME".
 struct Setting {
-  std::string path;   // "clients.requests_per_minute"
+  std::string path;   // "http.max_open_rounds"
   std::string value;  // as written in the file
   std::string origin;
 };
@@ -37,7 +37,6 @@ class ReadReport {
   // position.
   absl::Status ToStatus() const;
   const std::vector<Setting>& settings() const { return settings_; }
-  std::vector<Setting> TakeSettings() { return std::exchange(settings_, {}); }
 
  private:
   struct Found {
@@ -60,7 +59,7 @@ class MapReader {
   bool Has(std::string_view key) const;
   const YamlValue* value() const { return map_; }
   ReadReport& report() const { return report_; }
-  // The full name of a key, such as "clients.listen".
+  // The full name of a key, such as "http.listen".
   std::string PathOf(std::string_view key) const;
 
   void String(std::string_view key, std::string& out, Need need);

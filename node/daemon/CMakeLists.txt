@@ -32,8 +32,7 @@ decentd_library(daemon
     service_manager.cc
     signals.cc
     thread_limit.cc
-    upgrade_members.cc
-  DEPS api compat config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
+  DEPS api config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
 target_link_libraries(daemon PRIVATE PkgConfig::utf8proc)
 # GCC 12 has a false warning where DraftRelay::Reads compares a string that was moved.
 target_compile_options(daemon PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

@@ -97,7 +97,6 @@ struct NodeBelongings {
     for (const std::string& file : EarlierRosterFiles(config.roster)) AddFile(file);
     AddIfPresent(RosterFileOfHooks(config.roster));
     AddListener(config.http);
-    if (config.old.clients) AddListener(*config.old.clients);
     if (config.answer_model) AddModel(*config.answer_model);
     if (!config.judge_model) return;
     AddModel(config.judge_model->backend);

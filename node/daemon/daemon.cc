@@ -13,7 +13,6 @@
 #include "crypto/keyfile.h"
 #include "crypto/tls_identity.h"
 #include "node/api/routes/http_api.h"
-#include "node/compat/listeners.h"
 #include "node/config/family_prices.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
@@ -30,13 +29,13 @@
 #include "node/daemon/signals.h"
 #include "node/daemon/spending_setup.h"
 #include "node/daemon/thread_limit.h"
-#include "node/daemon/upgrade_members.h"
 #include "node/llm/compose/make_models.h"
 #include "node/metrics/metrics.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
 #include "node/spending/folder_ledger.h"
+#include "node/stored/upgrade_members.h"
 #include "node/transport/peer_server.h"
 #include "storage/keyspace.h"
 #include "storage/rocksdb_store.h"
@@ -102,7 +101,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                                                   OperatorActions actions, members::Record& record,
                                                   HistoryKeeper& keeper, DiskStore& store, Store& budgets,
                                                   spending::Spending& spending,
-                                                  Metrics& metrics, OldListeners& old_listeners,
+                                                  Metrics& metrics,
                                                   const std::shared_ptr<DraftBoard>& drafts,
                                                   Store& owners,
                                                   const std::shared_ptr<WaitingClients>& waiting,
@@ -111,8 +110,8 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
   if (!api_keys.ok()) return api_keys.status();
   absl::StatusOr<std::shared_ptr<const Signer>> key = ApiSigner(config, *logger);
   if (!key.ok()) return key.status();
-  return old_listeners.StartWithApi(
-      config, *std::move(api_keys),
+  return HttpApi::Start(
+      config.http, *std::move(api_keys),
       ApiNode{.council = seats,
               .check = [&seats](const Envelope& envelope) { return seats.Check(envelope); },
               .roster = [&seats] { return seats.present(); },
@@ -293,12 +292,11 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   Keyspace owners(**store, std::string(keys::kOwner));
   Reloader reloader(options.config_file, {config, options.settings}, logger);
   const auto waiting = std::make_shared<WaitingClients>();
-  OldListeners old_listeners;
   const OperatorActions actions =
       MakeOperatorActions(environment, options.config_file, seats, changes, **store, reloader);
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
       StartApi(config, seats, actions, record, keeper, **store, budgets, spending, metrics,
-               old_listeners, environment.drafts, owners, waiting, logger);
+               environment.drafts, owners, waiting, logger);
   if (!api.ok()) return api.status();
   const auto check_budgets = [&](const spending::Limits& limits) {
     if (const auto warning = UnknownMembersWarning(limits, seats.present())) logger->warn("{}", *warning);
@@ -316,7 +314,6 @@ absl::Status RunDaemon(const DaemonOptions& options) {
     check_budgets(fresh.spending.limits);
     environment.max_open_rounds.Set(fresh.limits.max_open_rounds);
     max_waiting_calls.Set(fresh.limits.max_waiting_model_calls);
-    old_listeners.Reload(fresh.http, fresh_keys);
     (*api)->Reload(fresh.http, fresh_keys);
     return absl::OkStatus();
   });
@@ -337,7 +334,6 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   reloader.SetApply(nullptr);
   archives_thread.request_stop();  // the API waits for a running recovery
   api->reset();
-  old_listeners.Stop();
   seats.Stop();
   models->reset();
   return absl::OkStatus();

@@ -56,7 +56,7 @@ struct AuditedLog {
   bool reset = false;             // its owner has had another log
   bool reset_since = false;       // than the saved one
   bool rewritten_before = false;  // that earlier log was rewritten
-  std::optional<StatedRetention> retention{}, saved_retention{};  // unknown before release 0.5
+  std::optional<StatedRetention> retention{}, saved_retention{};  // a saved audit can lack it
   uint64_t lost_leaves = 0;  // of `skipped`: the saved retention does not explain them
 };
 

@@ -101,10 +101,6 @@ struct HttpHandler {
   // Further headers of each reply and stream.
   std::function<HttpHeaders(const HttpRequest& request)> headers =
       [](const HttpRequest&) { return HttpHeaders(); };
-  // Optional, for a port with a second protocol. The first bytes of a connection decide. The second
-  // function then owns the socket, in which these bytes are still unread.
-  std::function<bool(std::string_view first_bytes)> is_other_protocol{};
-  std::function<void(int socket)> serve_other_protocol{};
 };
 
 }  // namespace decentd

@@ -56,27 +56,20 @@ void HttpConnection::Start() {
       late_ = true;
       socket_.plain().cancel();
     });
-    const bool only_plain = shared_->tls == nullptr && !shared_->handler.is_other_protocol;
-    only_plain || request_.from_operator ? ReadHeader() : DetectProtocol();
+    shared_->tls == nullptr || request_.from_operator ? ReadHeader() : DetectTls();
   });
 }
 
 // A client that sends plain HTTP receives a readable reply.
-void HttpConnection::DetectProtocol() {
+void HttpConnection::DetectTls() {
   socket_.plain().async_wait(ClientSocket::Socket::wait_read, [self = shared_from_this()](
                                                                   Error error) {
     if (error || self->state_ != State::kReading) return self->End();
-    char first[4096];
+    char first = 0;
     const ssize_t got =
-        recv(self->socket_.plain().native_handle(), first, sizeof first, MSG_PEEK | MSG_DONTWAIT);
+        recv(self->socket_.plain().native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
     if (got < 1) return self->End();
-    const HttpHandler& handler = self->shared_->handler;
-    if (handler.is_other_protocol && handler.is_other_protocol({first, first + got})) {
-      const int socket = self->socket_.plain().release(error);
-      if (!error) handler.serve_other_protocol(socket);
-      return self->End();
-    }
-    if (self->shared_->tls == nullptr || first[0] != kTlsHandshake) return self->ReadHeader();
+    if (first != kTlsHandshake) return self->ReadHeader();
     self->socket_.StartTls(self->shared_->tls->Current(), [self](Error failed) {
       failed ? self->End() : self->ReadHeader();
     });

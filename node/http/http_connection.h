@@ -78,7 +78,7 @@ class HttpConnection final : public HttpExchange,
   using Error = boost::system::error_code;
   enum class State { kReading, kHandling, kStreaming, kClosing, kEnded };
 
-  void DetectProtocol();
+  void DetectTls();
   void ReadHeader();
   void OnHeader(Error error);
   void ReadBody();

@@ -29,7 +29,7 @@ constexpr size_t kRowBytes = 512;
 constexpr size_t kMaxTextBytes = 64;
 constexpr size_t kTextFields = 3;
 constexpr absl::CivilDay kFirstDay(1970, 1, 1);
-constexpr size_t kRequiredNumbers = 9;  // a row of 0.6 ends there, and 0.6 ignores the others
+constexpr size_t kRequiredNumbers = 9;  // a stored row can end there
 // A process that is paused while it holds the lock must not stop the calls of the others. After one
 // long wait, the further ones are short, so that a queue of calls fails quickly.
 constexpr std::chrono::milliseconds kMaxLockWait{5'000}, kRepeatedLockWait{100};

@@ -232,7 +232,7 @@ absl::Status Budgets::Load() {
                    of.value("in_ledger", false) ? forecast : Amount(),
                    amount("worst_tokens", "worst_usd")};
     };
-    // Releases before 0.6 stored the day's sum here. It counts like a round without a proof.
+    // A stored record can have the day's sum. It counts like a round without a proof.
     if (const Round sum = read(json); sum.forecast != Amount()) Put(client, RoundId{}, sum);
     for (const nlohmann::json& open : json.value("open", nlohmann::json::array())) {
       if (const auto id = Digest::FromHex(open.value("round", ""))) Put(client, {*id}, read(open));

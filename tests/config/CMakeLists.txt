@@ -10,7 +10,7 @@ decentd_test(config_test
     model_name_test.cc
     node_check_test.cc
     node_config_test.cc
-    old_settings_test.cc
+    stored_settings_test.cc
     providers_test.cc
     roster_file_test.cc
     roster_line_test.cc

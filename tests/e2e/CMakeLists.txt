@@ -46,7 +46,7 @@ if(TARGET decentd AND TARGET decentctl)
       decentd_e2e_test(${module} 20)
     endif()
   endforeach()
-  set(slow limits limits_old_listeners limits_programs lost_database)
+  set(slow limits limits_programs lost_database)
   list(TRANSFORM slow PREPEND e2e_)
   decentd_slow_tests(${slow})
   # The longest scenes: they wait for minutes, flood a node, or run a real model.

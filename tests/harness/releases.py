@@ -90,8 +90,8 @@ def move_places(folder, places):
 
 
 class OldCouncil(Cluster):
-    """The files as a release writes them. Nodes run this release until upgrade(). With gRPC,
-    `clients` and `metrics` of each node are its further addresses."""
+    """The files as a release writes them. Nodes run this release until upgrade(). In 31b3fe3,
+    each node also has the addresses `gateway` and `metrics`, which no present node serves."""
 
     def __init__(self, release, models, **how):
         self.release = release
@@ -99,9 +99,9 @@ class OldCouncil(Cluster):
 
     def _choose_addresses(self):
         for node in self.nodes:
-            node.clients = node.metrics = node.http
+            node.gateway = node.metrics = node.http
             if self.release is WITH_GRPC:
-                node.clients, node.metrics = (f"127.0.0.1:{port}" for port in free_ports(2))
+                node.gateway, node.metrics = (f"127.0.0.1:{port}" for port in free_ports(2))
 
     def _create(self, models, deadlines):
         self._choose_addresses()
@@ -116,7 +116,7 @@ class OldCouncil(Cluster):
             "--dir",
             self.directory / "client",
             "--node",
-            self.nodes[0].clients,
+            self.nodes[0].http,
             "--roster",
             self.roster,
         )
@@ -139,12 +139,6 @@ class OldCouncil(Cluster):
         edit(node.directory / "node.yaml", "http://127.0.0.1:8080/v1", models.url_of(node.index))
         return card
 
-    def is_linked(self, node, others):
-        if self.release is not WITH_GRPC:
-            return super().is_linked(node, others)
-        members = self._read(node, "/v1/nodes")["data"]
-        return others <= {member["name"] for member in members if member["state"] == "linked"}
-
     def upgrade(self, *nodes):
         for node in nodes:
             assert node.process is None or node.stop() == 0, node.last_log()
@@ -159,8 +153,8 @@ class OldCouncil(Cluster):
             places += [
                 models.url_of(node.index),
                 node.address,
+                node.gateway,
                 node.http,
-                node.clients,
                 node.metrics,
             ]
         return places

@@ -1,4 +1,4 @@
-decentd_test(input_limits_test SOURCES input_limits_test.cc DEPS compat llm runtime)
+decentd_test(input_limits_test SOURCES input_limits_test.cc DEPS api config http llm storage runtime)
 
 find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter)
 add_test(NAME limits_table COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/table_test.py)

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <atomic>
 #include <chrono>
 #include <future>
 #include <map>
@@ -17,10 +16,8 @@
 #include <vector>
 
 #include "crypto/tls_identity.h"
-#include "decentd/client/v1/client.grpc.pb.h"
 #include "node/api/ask/repeated_requests.h"
 #include "node/codec/peer_codec.h"
-#include "node/compat/grpc_service.h"
 #include "node/config/roster_line.h"
 #include "node/core/canonical_arguments.h"
 #include "node/http/http_server.h"
@@ -34,7 +31,6 @@
 #include "node/runtime/frame_reader.h"
 #include "storage/mem_store.h"
 #include "tests/api/fake_council.h"
-#include "tests/api/served_api.h"
 #include "tests/core/signed.h"
 
 namespace decentd::testing {
@@ -194,22 +190,6 @@ TEST(InputLimits, RememberedRequests) {
     for (size_t i = 1; i < n; ++i) join(i);
     return join(0) == first;
   });
-}
-
-TEST(InputLimits, PageOfGrpc) {
-  FakeCouncil council;
-  for (int i = 0; i < 501; ++i) council.AddRound(RoundId{Sha256(std::to_string(i))});
-  const absl::Notification stopping;
-  const std::atomic<bool> needs_key = false;
-  const auto service = MakeCouncilService(NodeOf(council, {}, {}), {}, stopping, needs_key);
-  client::v1::ListRoundsRequest request;
-  request.set_page_size(501);
-  for (const int expected : {500, 1}) {
-    client::v1::ListRoundsResponse page;
-    dynamic_cast<client::v1::Council::Service&>(*service).ListRounds(nullptr, &request, &page);
-    EXPECT_EQ(page.rounds_size(), expected);
-    request.set_page_token(page.next_page_token());
-  }
 }
 
 // Counts the faults of node 1 before the first one of another node.

@@ -64,9 +64,9 @@ class IncludeDirections(unittest.TestCase):
         self.assert_allowed("node/config/a.h", '#include "node/llm/model_options.h"')
         self.assert_caught("node/api/a.h", '#include "node/llm/model_options.h"')
 
-    def test_reports_do_not_depend_on_the_support_of_earlier_releases(self):
-        self.assert_allowed("node/compat/a.cc", '#include "node/report/json.h"')
-        self.assert_caught("node/report/a.cc", '#include "node/compat/fields.h"')
+    def test_reports_do_not_depend_on_the_readers_of_stored_forms(self):
+        self.assert_allowed("node/stored/a.cc", '#include "node/report/json.h"')
+        self.assert_caught("node/report/a.cc", '#include "node/stored/settings.h"')
 
     def test_runtime_sees_only_the_shells_interfaces(self):
         self.assert_allowed("node/runtime/a.cc", '#include "node/transport/links.h"')
@@ -89,7 +89,7 @@ class IncludeDirections(unittest.TestCase):
             self.assert_allowed(path, f'#include "{header}"')
         for header in ("node/api/openai/chat_tools.h", "node/llm/backends/exec/exec.h",
                        "node/runtime/replica.h", "node/transport/links.h", "node/core/round.h",
-                       "node/compat/settings.h", "tools/drill/copier.h", "tests/sim/world.h"):
+                       "node/stored/upgrade_members.h", "tools/drill/copier.h", "tests/sim/world.h"):
             self.assert_caught(path, f'#include "{header}"')
 
     def test_decentctl_has_layers(self):
@@ -116,7 +116,7 @@ class IncludeDirections(unittest.TestCase):
         self.assert_allowed("proto/decentd/peer/v1/peer.proto",
                             'import "google/protobuf/empty.proto";')
         self.assert_caught("proto/decentd/peer/v1/peer.proto",
-                           'import "decentd/client/v1/client.proto";')
+                           'import "decentd/store/v1/store.proto";')
         self.assert_caught("proto/decentd/types/v1/types.proto",
                            'import "decentd/peer/v1/peer.proto";')
 

@@ -8,14 +8,14 @@
 #include "node/api/members_param.h"
 #include "node/asking/approval_code.h"
 #include "node/core/second_pass.h"
+#include "node/stored/summaries.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
-// Clients store these marks in their items. After the first one, a line of JSON has the receivers.
+// Clients store this mark in their items. After it, a line of JSON has the receivers.
 constexpr std::string_view kSummaryMark = "decentd-summary-of:";
-constexpr std::string_view kMarkWithoutReceivers = "decentd-summary:";  // up to release 0.10
 constexpr std::string_view kSummaryHead =
     "[Your own summary of the conversation so far, which replaces your earlier steps:]\n";
 
@@ -84,9 +84,7 @@ ChatMessage SummaryMessage(const std::string& summary) {
 
 SummaryItem ReadCompactionItem(const Param& item) {
   const std::string& content = item["encrypted_content"].Text();
-  if (content.starts_with(kMarkWithoutReceivers)) {
-    return {SummaryMessage(content.substr(kMarkWithoutReceivers.size()))};
-  }
+  if (const auto text = SummaryWithoutReceivers(content)) return {SummaryMessage(*text)};
   const size_t line_end = content.find('\n');
   if (!content.starts_with(kSummaryMark) || line_end == std::string::npos) {
     item.Unsupported(

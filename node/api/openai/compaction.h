@@ -28,7 +28,7 @@ ChatMessage SummaryMessage(const std::string& summary);
 // The content of an item "compaction".
 struct SummaryItem {
   ChatMessage message;
-  std::optional<Audience> receivers{};  // up to release 0.10, only after a choice of members
+  std::optional<Audience> receivers{};  // no value if the item names none
 };
 // Throws Refused if another provider has written the item, or if it is damaged.
 SummaryItem ReadCompactionItem(const Param& item);

@@ -403,7 +403,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> HttpApi::Start(const HttpOptions& optio
   const absl::StatusOr<HostPort> address = ParseHostPort(options.listen, /*allow_any_port=*/true);
   if (!address.ok()) return address.status();
   const bool has_keys = options.needs_key() || !api_keys.empty();
-  absl::Status exposure = CheckExposure(options, has_keys || node.guard, *address);
+  absl::Status exposure = CheckExposure(options, has_keys, *address);
   if (!exposure.ok()) return exposure;
   std::shared_ptr<ServerTls> tls;
   if (!options.tls_key.empty()) {
@@ -413,9 +413,8 @@ absl::StatusOr<std::unique_ptr<HttpApi>> HttpApi::Start(const HttpOptions& optio
   }
   auto impl = std::make_unique<Impl>(options, api_keys, std::move(node));
   impl->has_tls = tls != nullptr;
-  const HttpHandler handler = impl->node.guard ? impl->node.guard(impl->Handler()) : impl->Handler();
   auto server = HttpServer::Start(*address, std::move(tls),
-                                  {.connections = options.max_connections}, handler);
+                                  {.connections = options.max_connections}, impl->Handler());
   if (!server.ok()) return server.status();
   impl->server = *std::move(server);
   return std::unique_ptr<HttpApi>(new HttpApi(std::move(impl)));

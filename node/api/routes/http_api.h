@@ -59,8 +59,6 @@ struct ApiNode {
   std::shared_ptr<WaitingClients> waiting = std::make_shared<WaitingClients>();
   CostEstimator::PricesOf prices_before_bills = [](const RosterNode&, Phase) { return std::nullopt; };
   MemberList members_at_upgrade{};  // as in RequestContext
-  // Wraps the handler. If it is set, the caller decides whether other machines need API keys.
-  std::function<HttpHandler(HttpHandler)> guard{};
 };
 
 // Thread-safe. Runs on threads of its own.

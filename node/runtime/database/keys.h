@@ -60,7 +60,7 @@ inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API 
 inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
 inline constexpr std::string_view kHistory = "l/";    // see node/history/log.h
 inline constexpr std::string_view kOwner = "z/";      // see node/api/ask/round_owners.cc
-inline constexpr std::string_view kUpgradeRoster = "U";  // see node/daemon/upgrade_members.h
+inline constexpr std::string_view kUpgradeRoster = "U";  // see node/stored/upgrade_members.h
 
 inline constexpr std::string_view kCaches[] = {kTally, kOrigin, kWords};
 

@@ -26,13 +26,13 @@ absl::Status Receivers::Open(const Store& store, const Options& options,
     changed_unix_ms_[i] = static_cast<int64_t>(in.U64());
     former[i] = in.String();
   }
-  // Release 0.5 adds the lifetime to each time. The record can come from another roster.
+  // Each stored time includes the lifetime. The record can come from another roster.
   const int64_t added_ms = in.AtEnd() ? longest_lifetime_ms : static_cast<int64_t>(in.U64());
   ByteWriter out;
   for (size_t i = 0; i < former.size(); ++i) {
     int64_t& change = changed_unix_ms_[i];
     if (change != 0) change -= added_ms;
-    // Releases before 0.5 have stored no marks.
+    // Without stored marks, only the caller knows of a change.
     if (stored.ok() ? former[i] != options.marks[i] : options.changed) change = now_unix_ms;
     out.I64(change == 0 ? 0 : change + longest_lifetime_ms);
     out.String(options.marks[i]);
@@ -62,7 +62,7 @@ int64_t Receivers::SigningMsOfParent(const RoundId& parent) const {
 
 void Receivers::Record(const RoundId& round, const Query& query, int64_t now_unix_ms,
                        store::v1::JournalRecord& first) {
-  // Older releases state no time. Their ordinary questions count as new, so that they keep working.
+  // A query need not state its time. An ordinary one then counts as new.
   const bool is_doubtful = missed_.erase(round) > 0 || !query.members.empty();
   const int64_t assumed_ms =
       is_doubtful ? query.expiry_unix_ms - longest_lifetime_ms_ : now_unix_ms;

@@ -19,6 +19,10 @@
 namespace decentd {
 namespace {
 
+std::string AsUrl(const std::string& address) {
+  return address.find("://") == std::string::npos ? "http://" + address : address;
+}
+
 namespace fs = std::filesystem;
 
 constexpr char kClientYaml[] = "client.yaml";
@@ -66,7 +70,7 @@ struct CouncilMarks {
 CouncilMarks MarksOf(const std::vector<std::string>& nodes, const std::string& roster,
                      std::vector<std::string> earlier_rosters) {
   CouncilMarks marks;
-  for (const std::string& node : nodes) marks.addresses.insert(WithScheme("http://", node));
+  for (const std::string& node : nodes) marks.addresses.insert(AsUrl(node));
   earlier_rosters.push_back(roster);
   for (const std::string& file : earlier_rosters) {
     if (!IsPlainFile(file)) continue;
@@ -130,8 +134,8 @@ CouncilChoice ClientOrItsNode(const fs::path& client) {
 
 bool ListsNodes(const std::string& file, const std::vector<std::string>& nodes) {
   const std::set<std::string> listed = MarksOfClient(file).addresses;
-  return std::ranges::all_of(
-      nodes, [&](const std::string& node) { return listed.contains(WithScheme("http://", node)); });
+  return std::ranges::all_of(nodes,
+                             [&](const std::string& node) { return listed.contains(AsUrl(node)); });
 }
 
 // Git cannot make a file private, but a strict umask does this for all files of a clone. Git runs

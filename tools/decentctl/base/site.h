@@ -14,10 +14,10 @@ namespace fs = std::filesystem;
 
 inline constexpr size_t kMaxMembers = 32;
 inline constexpr int kDefaultPortBase = 7100;
-// The first ports, relative to the base. Only nodes of release 31b3fe3 have a port for gRPC.
-inline constexpr int kPeerPorts = 1, kGrpcPorts = 101, kModelPorts = 200, kHttpPorts = 301;
+// The first ports, relative to the base.
+inline constexpr int kPeerPorts = 1, kModelPorts = 200, kHttpPorts = 301;
 
-// Beside roster.yaml: the last roster of a release whose hooks did not name their judges.
+// Beside roster.yaml: the roster with the judges of a hook whose command names none.
 inline constexpr char kRosterOfOldHooks[] = "roster.hooks";
 
 // A node's first name, and the name of its container. A later model brings another member's name.

@@ -189,12 +189,6 @@ void WarnOfKeylessClients(const AccessRun& run) {
         "and Prometheus\n  For yourself, run 'decentctl access add NAME --scope all --out FILE",
         FlagOf(run.arguments), "', and set api_key_file in client.yaml."));
   }
-  const auto loses_grpc = [](const AccessNode& node) {
-    return node.config.old.clients && node.config.http.access_file.empty();
-  };
-  if (std::ranges::any_of(run.nodes, loses_grpc)) {
-    run.context.Warn("clients.listen now rejects gRPC, and all other requests without an API key");
-  }
 }
 
 // After an edit of node.yaml, a part of a council can be open.

@@ -77,7 +77,7 @@ ExitCode RunCheck(const ConfigArguments& arguments, const Context& context) {
   if (!loaded.ok()) return context.Fail(loaded.status());
   FileCheck check = CheckNodeFiles(loaded->config);
   if (check.invalid_certificate) check.problems.push_back(*check.invalid_certificate);
-  WarnOfOldNames(loaded->config, ProcessEnvironment(), check.warnings);
+  WarnOfOldNames(*loaded, ProcessEnvironment(), check.warnings);
   if (arguments.json) {
     context.out << DumpJson({{"ok", check.problems.empty()},
                              {"problems", check.problems},

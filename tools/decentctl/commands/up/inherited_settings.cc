@@ -5,6 +5,7 @@
 #include <map>
 
 #include "node/config/key_file.h"
+#include "node/stored/settings.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
 
@@ -66,19 +67,6 @@ void InheritApiKeys(const NodeYaml& joining, const NodeConfig& source, SectionEn
   http["api_keys"] = YamlScalar(file.string());
 }
 
-// In the files of release 31b3fe3, this section can be the only protection. Empty otherwise.
-SectionEntries InheritedClients(const NodeConfig& joining, const std::vector<NodeYaml>& staying) {
-  for (const NodeYaml& node : staying) {
-    const OldSettings& old = node.config.old;
-    if (!old.clients_are_http || old.allowed_keys.empty()) continue;
-    std::vector<std::string> keys;
-    for (const PublicKey& key : old.allowed_keys) keys.push_back(YamlScalar(key.Hex()));
-    return {{"listen", YamlScalar(joining.http.listen)},
-            {"allowed_keys", Concat("[", Join(keys, ", "), "]")}};
-  }
-  return {};
-}
-
 std::string RenderEntries(const std::string& section, const SectionEntries& entries) {
   std::string text = section + ":\n";
   for (const auto& [name, value] : entries) Append(text, "  ", name, ": ", value, "\n");
@@ -97,8 +85,7 @@ absl::StatusOr<std::string> WithInheritedSettings(const NodeYaml& joining,
                                                   const std::vector<NodeYaml>& staying) {
   std::map<std::string, SectionEntries> sections = {
       {"http", InheritedEntries(joining, staying, "http")},
-      {"retention", InheritedEntries(joining, staying, "retention")},
-      {"clients", InheritedClients(joining.config, staying)}};
+      {"retention", InheritedEntries(joining, staying, "retention")}};
   if (const NodeYaml* source = SourceOfApiKeys(staying)) {
     InheritApiKeys(joining, source->config, sections["http"]);
   }
@@ -106,8 +93,8 @@ absl::StatusOr<std::string> WithInheritedSettings(const NodeYaml& joining,
   for (const auto& [name, entries] : sections) {
     if (!text.ok() || entries == EntriesOfSection(joining, name)) continue;
     text = WithSection(*text, joining.path, name, RenderEntries(name, entries));
-    // The entries include those under the section's old name.
-    if (text.ok() && name == "http") text = WithSection(*text, joining.path, "gateway", "");
+    if (text.ok() && name == "http")
+      text = WithSection(*text, joining.path, kMergedHttpSection, "");
   }
   return text;
 }

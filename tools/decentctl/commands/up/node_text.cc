@@ -8,6 +8,7 @@
 #include "node/text/host_port.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
+#include "tools/decentctl/stored/ports.h"
 
 namespace decentd::up {
 
@@ -40,7 +41,7 @@ absl::StatusOr<std::string> WithPortsOf(const Site& site, const std::string& tex
   Site before = site;
   before.port_base = PortBaseOf(config, node);
   std::map<std::string, std::string> moves;
-  for (const int ports : {kPeerPorts, kGrpcPorts, kHttpPorts}) {
+  for (const int ports : {kPeerPorts, kStoredClientPorts, kHttpPorts}) {
     moves[before.Address(ports, node)] = site.Address(ports, node);
   }
   for (const OpenAiBackend* server : ServersOf(config)) {

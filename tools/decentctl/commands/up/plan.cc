@@ -215,7 +215,8 @@ class Planner {
     const NodeYaml* source = SourceOfApiKeys(staying_);
     if (source == nullptr) return absl::OkStatus();
     const std::string& file = source->config.http.access_file;
-    if (file.empty() && joining.http.access_file.empty()) return absl::OkStatus();
+    const bool needs_file = !file.empty() || source->config.http.always_needs_key;
+    if (!needs_file && joining.http.access_file.empty()) return absl::OkStatus();
     const absl::StatusOr<std::string> keys = file.empty() ? std::string() : ReadTextFile(file);
     if (!keys.ok()) return keys.status();
     joining.http.access_file = AccessFileOf(joining);
@@ -270,7 +271,7 @@ class Planner {
     if (site_.containers) return {Concat("127.0.0.1:", site_.client_port)};
     std::vector<std::string> addresses;
     for (const PlannedNode& node : nodes_) {
-      addresses.push_back(node.config.old.clients.value_or(node.config.http).listen);
+      addresses.push_back(node.config.http.listen);
     }
     return addresses;
   }

@@ -102,8 +102,7 @@ std::vector<std::string> EnvironmentOf(const NodeConfig& config, const Plan& pla
 
 std::vector<int> PortsOf(const NodeConfig& config) {
   std::vector<int> ports;
-  for (const std::string& listen :
-       {config.peers_listen, config.http.listen, config.old.clients.value_or(config.http).listen}) {
+  for (const std::string& listen : {config.peers_listen, config.http.listen}) {
     if (const auto address = ParseHostPort(listen); address.ok()) ports.push_back(address->port);
   }
   return ports;
@@ -284,9 +283,7 @@ bool Processes::HasOtherKeys(size_t node, const NodeConfig& config) const {
       if (value && !Node(node).HasVariable(Concat(header.variable, "=", *value))) return true;
     }
     const std::string key = KeyOfVariable(*server);
-    // Nodes of earlier releases have no mark.
-    return !key.empty() && !Node(node).HasVariable(MarkOfKey(key)) &&
-           !Node(node).HasVariable(Concat(server->api_key_env, "=", key));
+    return !key.empty() && !Node(node).HasVariable(MarkOfKey(key));
   });
 }
 

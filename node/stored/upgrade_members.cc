@@ -1,4 +1,4 @@
-#include "node/daemon/upgrade_members.h"
+#include "node/stored/upgrade_members.h"
 
 #include <optional>
 #include <string>
