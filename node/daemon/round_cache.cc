@@ -7,6 +7,7 @@
 #include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/daemon/search_words.h"
+#include "node/proof/checked_before_storing.h"
 #include "node/proof/members_tally.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
@@ -17,15 +18,6 @@ namespace {
 
 constexpr size_t kRoundsPerPage = 1024;  // limits the memory, and the work that a crash loses
 constexpr size_t kTimeBytes = 8;
-
-// The node verified each record before it stored it, and the store has checksums.
-class CheckedBeforeStoring final : public SignatureScheme {
- public:
-  bool Verify(const PublicKey&, std::string_view, const Digest&, std::string_view,
-              std::string_view) const override {
-    return true;
-  }
-};
 
 std::string OriginOf(const Query& query) {
   if (IsTableRow(query)) return "table-" + absl::BytesToHexString(RunOfTableRow(query));

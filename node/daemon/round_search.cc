@@ -17,8 +17,10 @@ namespace decentd::round_cache {
 namespace {
 
 constexpr size_t kMinSearchedIdDigits = 8;  // shorter numbers would match ids by chance
+constexpr size_t kMaxStep = 1024;           // rounds; from this step on, each one is a whole day
 
-// Goes back one local day at a time. A run ends with its day, so a full page needs no older round.
+// Goes back in growing steps, each within one local day. A run ends with its day, so a full page needs
+// no older round.
 struct Search {
   Council& council;
   Store& store;
@@ -84,17 +86,31 @@ struct Search {
     }
   }
 
-  absl::Status AddDay(const std::string& from, const std::string& to) {
-    Runs runs;
+  absl::Status AddMatches(const std::string& from, const std::string& to, Runs& runs) {
+    absl::Status status;
     for (const std::string& prefix : keyspaces) {
-      if (auto status = AddMatches(Keyspace(store, prefix), from, to, runs); !status.ok())
-        return status;
+      status.Update(AddMatches(Keyspace(store, prefix), from, to, runs));
     }
+    return status;
+  }
+
+  // Lists the rounds in [from, to). If one belongs to a run, moves `from` to the start of its day.
+  absl::Status AddStep(std::string& from, const std::string& to) {
+    Runs runs;
+    absl::Status status = AddMatches(from, to, runs);
+    if (std::ranges::any_of(runs, [](const auto& one) { return !one.second.empty(); })) {
+      // A run counts the rounds of its whole day, and an earlier page can have listed it.
+      const std::string start = std::min(from, StartOf(DayAt(from)));
+      status.Update(AddMatches(start, from, runs));
+      status.Update(AddMatches(to, std::max(to, StartOf(DayAt(from) + 1)), runs));
+      from = start;
+    }
+    if (!status.ok()) return status;
     std::map<std::string, uint64_t> unlisted;
     for (const auto& [position, run] : runs) ++unlisted[run];
     for (const auto& [position, run] : runs) {
       const uint64_t rounds = run.empty() ? 1 : std::exchange(unlisted[run], 0);
-      if (rounds == 0 || position >= after || found.rounds.size() >= filter.limit) continue;
+      if (rounds == 0 || position >= to || found.rounds.size() >= filter.limit) continue;
       const absl::StatusOr<RoundSummary> round = council.GetRound(RoundAt(position));
       if (absl::IsNotFound(round.status())) continue;  // discarded meanwhile
       if (!round.ok()) return round.status();
@@ -105,26 +121,40 @@ struct Search {
     return absl::OkStatus();
   }
 
+  // The latest position from which one keyspace has `count` rounds in [from, to). Empty if each has
+  // fewer.
+  absl::StatusOr<std::string> PositionBefore(const std::string& from, const std::string& to,
+                                             size_t count) const {
+    std::string newest;
+    for (const std::string& prefix : keyspaces) {
+      const std::string list = Concat(prefix, keys::kByTime);
+      size_t seen = 0;
+      const absl::Status status =
+          store.Scan(list + from, list + to, true, [&](std::string_view key, auto) {
+            if (++seen == count) newest = std::max(newest, std::string(key.substr(list.size())));
+            return seen < count;
+          });
+      if (!status.ok()) return status;
+    }
+    return newest;
+  }
+
   absl::Status AddFinished() {
     const std::string since = keys::BigEndian(static_cast<uint64_t>(filter.since_unix_ms));
-    absl::Status status;
-    // The earlier page can have listed a run that has further rounds on the same day.
-    std::string to =
-        filter.fold && after != kEnd ? std::max(after, StartOf(DayAt(after) + 1)) : after;
-    while (status.ok() && found.rounds.size() < filter.limit) {
-      std::string newest;
-      for (const std::string& prefix : keyspaces) {
-        const std::string list = Concat(prefix, keys::kByTime);
-        status.Update(store.Scan(list + since, list + to, true, [&](std::string_view key, auto) {
-          newest = std::max(newest, std::string(key.substr(list.size())));
-          return false;
-        }));
-      }
-      if (newest.empty()) break;
-      const std::string from = std::min(newest, StartOf(DayAt(newest)));
-      status.Update(AddDay(from, std::exchange(to, from)));
+    std::string to = after;
+    for (size_t step = filter.limit; found.rounds.size() < filter.limit;
+         step = std::min(4 * step, kMaxStep)) {
+      const absl::StatusOr<std::string> newest = PositionBefore(since, to, 1);
+      if (!newest.ok() || newest->empty()) return newest.status();
+      const std::string midnight = std::min(*newest, StartOf(DayAt(*newest)));
+      const absl::StatusOr<std::string> last =
+          step < kMaxStep ? PositionBefore(midnight, to, step) : midnight;
+      if (!last.ok()) return last.status();
+      std::string from = std::max(midnight, *last);
+      if (absl::Status status = AddStep(from, to); !status.ok()) return status;
+      to = std::move(from);
     }
-    return status;
+    return absl::OkStatus();
   }
 
   absl::Status AddAll() {

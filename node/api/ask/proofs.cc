@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/core/second_pass.h"
+#include "node/proof/checked_before_storing.h"
 #include "node/proof/delivery.h"
 
 namespace decentd {
@@ -33,7 +34,7 @@ bool Proofs::Continue(std::shared_ptr<Job> job) {
 void Proofs::AddLevel(RoundSummary& round) {
   if (round.state != RoundSummary::State::kDecided && round.state != RoundSummary::State::kFailed)
     return;
-  if (!levels_.Find(round.id) && !Read(round.id).ok()) return;
+  if (!levels_.Find(round.id) && !Read(round.id, CheckedBeforeStoring()).ok()) return;
   const auto listed = levels_.Find(round.id);
   if (!listed) return;
   round.ending = listed->ending;
@@ -41,13 +42,16 @@ void Proofs::AddLevel(RoundSummary& round) {
 }
 
 absl::StatusOr<Proofs::Bundle> Proofs::Read(const RoundId& round) {
+  // This node has already verified most of the signatures.
+  return Read(round, RememberingEd25519Scheme());
+}
+
+absl::StatusOr<Proofs::Bundle> Proofs::Read(const RoundId& round, const SignatureScheme& scheme) {
   const absl::StatusOr<RoundSummary> summary = council_.GetRound(round);
   if (!summary.ok()) return summary.status();
   const absl::StatusOr<std::string> bytes = council_.GetBundle(round);
   if (!bytes.ok()) return bytes.status();
-  // This node has already verified most of the signatures.
-  absl::StatusOr<CheckedBundle> bundle =
-      VerifyBundle(*bytes, nullptr, /*decisions_needed=*/0, RememberingEd25519Scheme());
+  absl::StatusOr<CheckedBundle> bundle = VerifyBundle(*bytes, nullptr, /*decisions_needed=*/0, scheme);
   if (!bundle.ok()) {
     return absl::DataLossError(
         absl::StrCat("the round's proof does not hold: ", std::string(bundle.status().message())));

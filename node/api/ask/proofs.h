@@ -1,4 +1,4 @@
-// The proofs of this node's rounds, verified again before anything is said of them, and the
+// The proofs of this node's rounds, verified again before a reply is made of them, and the
 // council's account of each, kept for those who ask again.
 #pragma once
 
@@ -40,7 +40,9 @@ class Proofs {
   // The same for a single round, on the caller's thread: for workers.
   absl::StatusOr<Bundle> Read(const RoundId& round);
   std::string Account(const RoundId& round, ReportDetail detail = ReportDetail::kUnscored);
-  void AddLevel(RoundSummary& round);  // and the ending
+  // Also adds the ending. It does not verify the signatures again, which would be most of the
+  // work of a long list.
+  void AddLevel(RoundSummary& round);
 
  private:
   struct Job {
@@ -54,6 +56,7 @@ class Proofs {
     std::string level, ending;
   };
 
+  absl::StatusOr<Bundle> Read(const RoundId& round, const SignatureScheme& scheme);
   bool Continue(std::shared_ptr<Job> job);
 
   Council& council_;
