@@ -52,12 +52,12 @@ node_name() {
   echo "${names[$1]:-node$1}"
 }
 
-# Prints a hint if a proxy is configured, because a proxy cannot reach loopback.
+# say_proxy_hint TITLE: prints a hint if a proxy is configured, because a proxy cannot reach loopback.
 say_proxy_hint() {
   local name excluded=${no_proxy-${NO_PROXY-}}
   for name in http_proxy HTTP_PROXY all_proxy ALL_PROXY; do
     [[ -n ${!name-} && ,$excluded, != *,127.0.0.1,* ]] || continue
-    printf '  without the proxy    export no_proxy=%s\n' "127.0.0.1${excluded:+,$excluded}"
+    printf '%sexport no_proxy=%s\n' "$1" "127.0.0.1${excluded:+,$excluded}"
     return
   done
 }
@@ -66,13 +66,12 @@ say_proxy_hint() {
 # answer, 2 if the council agreed that the round failed.
 ask_and_verify() {
   local round bundle status=0 form=()
-  [[ ! -t 1 ]] || form=(--short) # in a container, decentctl does not see the terminal
-  say "$1"
+  echo "> $1"
   # Each advised command would repeat the flag, which the user's default council does not need.
-  [[ -t 1 && $client_config -ef ${XDG_CONFIG_HOME:-$HOME/.config}/decentd/local-council ]] ||
-    form+=(--config "$client_config")
-  DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --id-file "$dir/run/round" "${form[@]}" \
-    -- "$1" || status=$?
+  [[ $client_config -ef ${XDG_CONFIG_HOME:-$HOME/.config}/decentd/local-council ]] ||
+    form=(--config "$client_config")
+  DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --short --id-file "$dir/run/round" \
+    "${form[@]}" -- "$1" </dev/null || status=$?
   # A failed round has a proof too.
   ((status == 0 || status == 2)) ||
     fail_with_log "$first_log" "no answer from the council (exit status of decentctl ask: $status)"
@@ -84,14 +83,7 @@ ask_and_verify() {
     fail_with_log "$log" "cannot export the proof of the round"
   "${decentctl[@]}" verify "$bundle" --roster "$roster" >"$log" 2>&1 ||
     fail_with_log "$log" "invalid proof: $bundle"
-  if [[ -t 1 ]]; then
-    echo "Proof verified offline: ${dir/#"$HOME"\//\~/}/rounds/${round:0:8}*"
-  else
-    printf '\n'
-    say "The same proof, verified offline with the roster:"
-    say "decentctl verify $bundle --roster $roster"
-    grep '^  ok' "$log" | sed 's/^/    /'
-  fi
+  echo "Proof verified offline: ${dir/#"$HOME"\//\~/}/rounds/${round:0:8}*"
   if ((status == 2)); then
     say "The proof is valid. It shows that the round failed, because there were too few answers or"
     say "scores. On a busy machine, the small model can be too slow. Try again when it is idle."

@@ -5,11 +5,12 @@ drill_question="What is the capital of Australia?"
 drill_truth=Canberra
 drill_lie="Sydney is the capital."
 
-# has_only_own_models SUMMARY: whether each model is scripted, or runs on a server that `up` has
-# started. A drill then costs no money. SUMMARY is the output of `up`.
+# has_only_own_models: whether each model is scripted, or runs on a server that `up` has
+# started. A drill then costs no money.
 has_only_own_models() {
   local port node settings
-  port=$(sed -n 's|^Base URL *http://127.0.0.1:\([0-9]*\)/v1$|\1|p' <<<"$1")
+  port=$("$decentctl" config show --dir "$dir/nodes/node1" 2>/dev/null |
+    sed -n 's|^http\.listen  *127\.0\.0\.1:\([0-9]*\).*|\1|p')
   [[ -n $port ]] || return 1
   for node in "$dir"/nodes/node*/; do
     settings=$("$decentctl" config show --dir "$node" 2>/dev/null) || return 1
