@@ -15,19 +15,34 @@ namespace {
 
 constexpr size_t kCodeDigits = 32;
 
-// A new field of RosterNode fails to compile here. MemberInWords must then show it.
-auto SignedFields(const RosterNode& node) {
-  const auto& [name, key, addresses, worker, evaluator, owner, model_family] = node;
-  return std::make_tuple(name, key, worker, evaluator, owner, model_family);
+const char* RolesInWords(const RosterNode& node) {
+  if (node.worker) return node.evaluator ? "worker and evaluator" : "worker";
+  return node.evaluator ? "evaluator" : "witness";
 }
 
 std::string MemberInWords(const RosterNode& node) {
-  const char* roles = node.worker ? (node.evaluator ? "worker and evaluator" : "worker")
-                                  : (node.evaluator ? "evaluator" : "witness");
-  return Concat(node.name, " (", roles, node.owner.empty() ? "" : ", owner " + node.owner,
+  return Concat(node.name, " (", RolesInWords(node), node.owner.empty() ? "" : ", owner " + node.owner,
                 node.model_family.empty() ? "" : ", family " + node.model_family,
                 node.addresses.empty() ? "" : ", at " + Join(node.addresses, " and "), ", key ",
                 node.key.Hex(), ")");
+}
+
+// One line for each field that differs. Addresses are not signed, so they are no change on their own.
+std::vector<std::string> MemberDifferences(const RosterNode& before, const RosterNode& after) {
+  // A new field of RosterNode fails to compile here. MemberInWords must then show it too.
+  const auto& [name, key, addresses, worker, evaluator, owner, model_family] = after;
+  std::vector<std::string> lines;
+  const auto compare = [&](const char* field, const std::string& old, const std::string& next) {
+    if (old == next) return;
+    lines.push_back(Concat("changes the ", field, " of ", after.name, " from ",
+                           old.empty() ? "(none)" : old, " to ", next.empty() ? "(none)" : next));
+  };
+  compare("key", before.key.Hex(), key.Hex());
+  compare("model", before.model_family, model_family);
+  compare("role", RolesInWords(before), RolesInWords(after));
+  compare("owner", before.owner, owner);
+  if (!lines.empty()) compare("address", Join(before.addresses, " and "), Join(addresses, " and "));
+  return lines;
 }
 
 // Each rule as one line of the file, so that a new rule needs no code here.
@@ -99,7 +114,7 @@ absl::StatusOr<Roster> FoundRoster(std::vector<RosterNode> cards, uint32_t epoch
     });
     if (same == nodes.end()) {
       nodes.push_back(std::move(card));
-    } else if (SignedFields(*same) != SignedFields(card) || same->addresses != card.addresses) {
+    } else if (!MemberDifferences(*same, card).empty() || same->addresses != card.addresses) {
       return InvalidArgument("two different cards of ", same->name, ": ", MemberInWords(*same),
                              " and ", MemberInWords(card),
                              "; keep the one that 'decentctl card' prints for this member. Two "
@@ -134,9 +149,8 @@ std::vector<std::string> RosterDifferences(const Roster& before, const Roster& a
     const std::optional<NodeIndex> old = before.FindName(node.name);
     if (!old) {
       lines.push_back("adds " + MemberInWords(node));
-    } else if (SignedFields(before.node(*old)) != SignedFields(node)) {
-      lines.push_back(Concat("replaces ", node.name, " by ", MemberInWords(node),
-                             before.node(*old).key == node.key ? "" : ", with another key"));
+    } else {
+      std::ranges::move(MemberDifferences(before.node(*old), node), std::back_inserter(lines));
     }
   }
   if (NamesAlsoIn(before, after) != NamesAlsoIn(after, before)) {

@@ -111,8 +111,8 @@ std::string RosterInWords(const Roster& roster) {
   std::string text = Concat(
       "cluster id   ", roster.cluster_id().Hex(), "\nepoch        ", roster.epoch(),
       "\nrule         ", RuleName(roster.parameters().rule), "\n\n", Count(roster.n(), "node"),
-      ": the council tolerates ", Faulty(roster.f()), "\nquorum ", roster.quorum(),
-      "; rounds need ", Count(roster.n() - roster.f(), "connected node"), "\n",
+      ": the council tolerates ", Faulty(roster.f()), "\na proof needs ",
+      Count(roster.quorum(), "signature"), " (the quorum); rounds need ", Count(roster.n() - roster.f(), "connected node"), "\n",
       PhaseInWords(roster, Phase::kAnswer, "worker", "answer"), "\n",
       PhaseInWords(roster, Phase::kSheet, "evaluator", "score sheet"), "\n",
       PatienceInWords(roster), "\n\n");

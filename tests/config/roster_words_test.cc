@@ -27,10 +27,10 @@ Roster Make(int nodes, int evaluators, RosterParameters parameters = {}) {
 
 TEST(RosterInWordsTest, HasTheLimitsOfTheCouncil) {
   EXPECT_THAT(RosterInWords(Make(4, 4)),
-              AllOf(HasSubstr("4 nodes"), HasSubstr("1 faulty"), HasSubstr("quorum 3"),
+              AllOf(HasSubstr("4 nodes"), HasSubstr("1 faulty"), HasSubstr("3 signatures"),
                     HasSubstr("4 evaluators"), Not(HasSubstr("warning"))));
   EXPECT_THAT(RosterInWords(Make(7, 7)),
-              AllOf(HasSubstr("7 nodes"), HasSubstr("2 faulty"), HasSubstr("quorum 5"),
+              AllOf(HasSubstr("7 nodes"), HasSubstr("2 faulty"), HasSubstr("5 signatures"),
                     HasSubstr("7 evaluators")));
 }
 

@@ -94,8 +94,7 @@ std::string WithAdviceToStart(const std::string& error, const Invocation& invoca
   }
   // The nodes of one machine stop together, and each has a long error of its own.
   const std::vector<std::string>& nodes = client->config.nodes;
-  const bool brief = nodes.size() > 1 && std::ranges::all_of(nodes, is_named) &&
-                     Screen::Of(STDERR_FILENO).terminal;
+  const bool brief = nodes.size() > 1 && std::ranges::all_of(nodes, is_named);
   return Concat(brief ? "no node of the council is reachable" : error,
                 "\n  To start the council, run ",
                 CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder));

@@ -25,7 +25,7 @@ std::string DecisionAbout(const RoundReport& report) {
 
 std::optional<std::string> DescribeJudgedCall(const RoundReport& report, const Screen& screen) {
   const std::string call = CallInQuery(report.proof.query);
-  if (!screen.terminal || call.empty()) return std::nullopt;
+  if (call.empty()) return std::nullopt;
   const MemberNames names(report);
   const std::string decision = DecisionAbout(report);
   std::string text =
@@ -46,8 +46,7 @@ std::optional<std::string> DescribeJudgedCall(const RoundReport& report, const S
     text += screen.Entry("Judge      ", names(part.name) + opinion);
   }
   return Concat(text, screen.Entry("Cost       ", DescribeBill(report.bill)),
-                screen.Entry("Proof      ", DescribeTrust(report.proof)), "Round      ",
-                report.proof.round.Hex(), "\n");
+                screen.Entry("Proof      ", DescribeTrust(report.proof)));
 }
 
 }  // namespace decentd::hook

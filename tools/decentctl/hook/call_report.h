@@ -1,4 +1,4 @@
-// Describes a round of the hook on a terminal. Its call has no rival, so it has no winner either.
+// Describes a round of the hook. Its call has no rival, so it has no winner either.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 
 namespace decentd::hook {
 
-// No value for other rounds, and for a pipe, whose format is stable.
+// No value for other rounds.
 std::optional<std::string> DescribeJudgedCall(const RoundReport& report, const Screen& screen);
 
 }  // namespace decentd::hook

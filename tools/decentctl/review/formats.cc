@@ -206,7 +206,7 @@ std::vector<std::string> NotesOf(const Result& result) {
 std::string AsText(const Result& result, const Options& options, const Screen& screen,
                    const Invocation& invocation) {
   const MemberNames names =
-      result.rounds.empty() ? MemberNames() : NamesOn(screen, RoundReport(*result.rounds.front()));
+      result.rounds.empty() ? MemberNames() : MemberNames(RoundReport(*result.rounds.front()));
   Result labelled = result;
   for (Reviewer& one : labelled.members) one.name = names(one.name);
   std::vector<std::string> notes = NotesOf(labelled);

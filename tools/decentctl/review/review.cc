@@ -56,13 +56,15 @@ void AddReviewer(const Reviewer& one, std::vector<Reviewer>& members) {
   known->cut_findings += one.cut_findings;
 }
 
-void AddCauses(const CheckedBundle& proof, const Screen& screen, Result& result) {
+// `by_model`: names the members by their models.
+void AddCauses(const CheckedBundle& proof, bool by_model, Result& result) {
+  const MemberNames names = by_model ? MemberNames(RoundReport(proof)) : MemberNames();
   const auto note = [&](const std::string& cause) {
     if (std::ranges::count(result.causes, cause) == 0) result.causes.push_back(cause);
   };
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     for (const Cause& cause : CausesOf(proof, phase))
-      note(NamesOn(screen, RoundReport(proof)).Describe(cause, proof.roster, phase));
+      note(names.Describe(cause, proof.roster, phase));
   }
   if (ExceedsContext(proof)) {
     note("A model could not read everything. If its context is small, lower --part-bytes.");
@@ -97,7 +99,7 @@ void AddFindings(const Task& task, Result& result) {
   }
 }
 
-void AddTasks(const std::vector<Task>& tasks, const Screen& screen, Result& result) {
+void AddTasks(const std::vector<Task>& tasks, bool by_model, Result& result) {
   std::set<std::string> unread;
   for (const Task& task : tasks) {
     const bool was_read = !task.proofs.empty() && task.proofs.back()->verdict.answer_count > 0 &&
@@ -106,7 +108,7 @@ void AddTasks(const std::vector<Task>& tasks, const Screen& screen, Result& resu
     if (task.proofs.empty()) continue;
     result.rounds.insert(result.rounds.end(), task.proofs.begin(), task.proofs.end());
     AddFindings(task, result);
-    AddCauses(*task.proofs.back(), screen, result);
+    AddCauses(*task.proofs.back(), by_model, result);
   }
   for (const std::string& path : unread) result.change.skipped.push_back({path, "not_read"});
   for (const SkippedFile& file : result.change.skipped) {
@@ -243,7 +245,7 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
   if (result.refused) return result;
   const bool is_text = options.format == "text" && !options.json;
-  AddTasks(std::get<std::vector<Task>>(asked), is_text ? context.screen : Screen(), result);
+  AddTasks(std::get<std::vector<Task>>(asked), /*by_model=*/is_text, result);
   if (result.rounds.empty()) return result.failure;
   SortByStanding(result.findings);  // decides which of two findings in a line gets the plain id
   const OpenFindings open(RepositoryOrFolder(git), result.change, options.gate());

@@ -183,7 +183,7 @@ class ReviewSession {
     context_.err << "Estimate: " << rounds << " rounds"
                  << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens)
                                            : "")
-                 << (cost.usd > 0 ? ", " + SumOn(Screen::Of(STDERR_FILENO), *cost.usd) : "")
+                 << (cost.usd > 0 ? ", " + FormatUsd(*cost.usd) : "")
                  << (estimate.includes_thinking ? "" : ", without thinking")
                  << ". Ctrl-C stops the review.\n";
   }

@@ -87,12 +87,4 @@ std::string Budget::Objection(size_t open) const {
                                     limits_.ExceededInTokens(total)));
 }
 
-std::string BillInWords(const Bill& bill) {
-  std::string words = Concat(bill.tokens_known ? "" : "at least ", bill.total_tokens(), " tokens");
-  if (bill.in_plan) return Concat(words, ", ", CostInWords(bill));
-  if (bill.any_cost)
-    Append(words, bill.cost_known ? ", " : ", at least ", absl::StrFormat("%.4f USD", *bill.usd()));
-  return words;
-}
-
 }  // namespace decentd::evaluation

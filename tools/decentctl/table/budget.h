@@ -38,6 +38,4 @@ class Budget {
   bool any_decided_ = false, unpriced_ = false;
 };
 
-std::string BillInWords(const Bill& bill);  // "1200 tokens, at least 0.0312 USD"
-
 }  // namespace decentd::evaluation

@@ -4,7 +4,6 @@
 
 #include "node/text/text.h"
 #include "tools/decentctl/asking/interruption.h"
-#include "tools/decentctl/table/budget.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/live_view.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -33,8 +32,7 @@ ProgressBar::~ProgressBar() {
 void ProgressBar::Advance(const Bill& spent) {
   ++done_;
   const absl::Duration left = (absl::Now() - start_) * (total_ - done_) / (done_ - first_);
-  detail_ = Concat(", ", DurationText(left), " left, ",
-                   terminal_ ? DescribeBill(spent) : BillInWords(spent));
+  detail_ = Concat(", ", DurationText(left), " left, ", DescribeBill(spent));
   if (terminal_ || done_ * kBarCells / total_ > (done_ - 1) * kBarCells / total_) Draw();
 }
 

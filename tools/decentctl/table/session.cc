@@ -51,22 +51,21 @@ Json TotalAsJson(const Cost& each, size_t questions) {
           {"cost_usd", each.usd ? Json(count * *each.usd) : Json()}};
 }
 
-std::string TotalInWords(const Screen& screen, const Cost& each, size_t questions, bool has_plan) {
+std::string TotalInWords(const Cost& each, size_t questions, bool has_plan) {
   const auto count = static_cast<double>(questions);
   const std::string tokens = absl::StrFormat("%.0f tokens, ", count * *each.total_tokens);
-  // Scripts read the figure.
-  if (has_plan && screen.terminal && each.usd == 0) return tokens + "in your plan";
-  return tokens + (each.usd ? SumOn(screen, count * *each.usd) : "price unknown");
+  if (has_plan && each.usd == 0) return tokens + "in your plan";
+  return tokens + (each.usd ? FormatUsd(count * *each.usd) : "price unknown");
 }
 
 // A new council has no rounds from which a node could estimate, but the questions' size is known.
-std::string CostOfReading(const Screen& screen, const Cost& each, size_t questions) {
+std::string CostOfReading(const Cost& each, size_t questions) {
   const auto count = static_cast<double>(questions);
   const double usd = count * each.usd.value_or(0);
   return Concat(
       absl::StrFormat("Reading the questions alone needs about %.0f tokens",
                       count * *each.total_tokens),
-      usd > 0 ? Concat(", and ", SumOn(screen, usd), " for the models with a list price.") : ".");
+      usd > 0 ? Concat(", and ", FormatUsd(usd), " for the models with a list price.") : ".");
 }
 
 // Returns the expected cost of one round.
@@ -105,24 +104,23 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   }
   if (options.quiet && !options.estimate) return each;
   const bool has_plan = HasPlan(roster);
-  const Screen screen = options.estimate ? context.screen : Screen::Of(STDERR_FILENO);
   std::ostream& out = options.estimate ? context.out : context.err;
-  const char* bound = screen.terminal && range.may_skip_judges ? "up to " : "";
+  const char* bound = range.may_skip_judges ? "up to " : "";
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
       << options.state << ".\nExpected: " << bound << calls << " model calls, "
-      << TotalInWords(screen, range.usual, count, has_plan) << ".\n";
+      << TotalInWords(range.usual, count, has_plan) << ".\n";
   if (options.form.fixed()) {
     out << (range.may_skip_judges
                 ? "Equal answers need no judges, and then cost less.\n"
                 : "Equal answers need judges too, with these members and options.\n");
   }
   if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
-    out << CostOfReading(screen, range.reading, count) << "\n";
+    out << CostOfReading(range.reading, count) << "\n";
   }
   out << "  " << (range.may_skip_judges ? "If all agree:      " : "With short answers: ")
-      << TotalInWords(screen, range.low, count, has_plan) << ".\n  "
+      << TotalInWords(range.low, count, has_plan) << ".\n  "
       << (range.may_skip_judges ? "If all are judged: " : "With long answers:  ")
-      << TotalInWords(screen, range.high, count, has_plan) << "." << std::endl;
+      << TotalInWords(range.high, count, has_plan) << "." << std::endl;
   if (has_plan) out << kOmitsPlan;
   if (!range.includes_thinking && count > 0) context.err << kOmitsThinking;
   if (range.usual.usd > 0) context.err << NoteOnGuessedPrices(roster, recent);

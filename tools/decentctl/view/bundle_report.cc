@@ -1,7 +1,7 @@
 #include "tools/decentctl/view/bundle_report.h"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -15,13 +15,12 @@
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
 #include "node/report/review_report.h"
-#include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/quoted_text.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {
@@ -32,10 +31,9 @@ constexpr char kUnknownCost[] = "cost unknown";
 std::string Participation(const RoundReport& report, Phase of, const Screen& screen) {
   const ReportedPhase& phase = report.of(of);
   if (!phase.ran) return "not requested\n";
-  const MemberNames names = NamesOn(screen, report);
+  const MemberNames names(report);
   std::string text = absl::StrCat(phase.received, " of ", phase.expected, "\n");
-  const NodeSet unneeded =
-      screen.terminal && of == Phase::kSheet ? UnneededJudges(report.proof) : NodeSet();
+  const NodeSet unneeded = of == Phase::kSheet ? UnneededJudges(report.proof) : NodeSet();
   for (Cause cause : phase.causes) {
     if (std::ranges::all_of(cause.members, [&](NodeIndex one) { return unneeded.Has(one); })) {
       cause.text = "not needed, because the winner was certain";
@@ -80,30 +78,31 @@ std::string JudgesTimes(const RoundReport& report, const MemberNames& names) {
   return absl::StrCat("time: ", absl::StrJoin(times, ", "));
 }
 
-// Why the phase ended at each signer. Example: "all arrived (ada, bob); enough, without waiting for
-// the others (cyd)". A terminal omits the signers, which readers take for the members that arrived.
-std::string ClosedBy(const CheckedBundle& bundle, Phase phase, const Screen& screen) {
+// Why the phase ended at the signers. Example: "all arrived; enough, without waiting for the others".
+std::string ClosedBy(const CheckedBundle& bundle, Phase phase) {
   if (bundle.verdict.outcome == Outcome::kCancelled) return "the round was cancelled";
-  std::map<Closed, std::vector<std::string>> by_reason;
+  std::set<Closed> reasons;
   for (const auto& decision : bundle.decisions) {
-    by_reason[phase == Phase::kAnswer ? decision->closed_answers : decision->closed_sheets]
-        .push_back(bundle.roster.node(decision.author()).name);
+    reasons.insert(phase == Phase::kAnswer ? decision->closed_answers : decision->closed_sheets);
   }
   std::vector<std::string> parts;
-  for (const auto& [closed, names] : by_reason) {
-    const bool has_all = screen.terminal && closed == Closed::kNone;
-    parts.push_back(has_all ? "every member had replied" : ClosedInWords(closed));
-    if (!screen.terminal) absl::StrAppend(&parts.back(), " (", absl::StrJoin(names, ", "), ")");
+  for (const Closed closed : reasons) {
+    parts.push_back(closed == Closed::kNone ? "every member had replied" : ClosedInWords(closed));
   }
   return absl::StrJoin(parts, "; ");
+}
+
+std::string TrustInWords(bool authenticated) {
+  return authenticated ? "verified with your roster"
+                       : "not authenticated: it only matches the roster that it contains, and anyone "
+                         "can create a roster; set --roster to one that you trust";
 }
 
 std::string SignedBy(const CheckedBundle& bundle, const MemberNames& labels) {
   std::vector<std::string> names;
   for (const auto& one : bundle.decisions) names.push_back(bundle.roster.node(one.author()).name);
   return absl::StrCat(names.size(), " of ", bundle.roster.n(), " nodes (",
-                      labels.List(names), labels.by_model() ? "); a proof needs " : "); the quorum is ",
-                      bundle.roster.quorum());
+                      labels.List(names), "); a proof needs ", bundle.roster.quorum());
 }
 
 // Lines about judges that share a model, and about witnesses.
@@ -120,42 +119,17 @@ std::string DescribePanels(const RoundReport& report, const Screen& screen) {
                       " (voting without a model)\n");
 }
 
-std::string OutcomeInWords(const RoundReport& report, const MemberNames& names) {
-  if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
-  if (const auto check = CheckOf(report)) return check->headline;
-  if (report.proof.query.review) {
-    return "a review with " + FormatCount(FindingsOf(report.proof).findings.size(), "finding");
-  }
-  const std::string winner = names(report.winner->name);
-  if (report.delivery.ending == Delivery::Ending::kWithheld) {
-    return absl::StrCat("no call is delivered; the call of ", winner, " ranks first, but is withheld");
-  }
-  std::vector<std::string> others = report.winner->support;
-  std::erase(others, report.winner->name);
-  const std::string same =
-      others.empty() ? "" : absl::StrCat("; ", names.List(others), " gave the same result");
-  if (!report.judged()) return absl::StrCat(winner, " wins without judges", same);
-  return absl::StrCat(report.tie > 0 ? absl::StrCat(TieInWords(*report.tie), ": ", winner, "'s, with ")
-                                     : absl::StrCat(winner, " wins with "),
-                      FormatMicroPoints(*report.winner->score),
-                      report.proof.verdict.rule == Rule::kMembersFirst
-                          ? " of 20 (rule "
-                          : " of 20 (mean score per criterion, rule ",
-                      RuleName(report.proof.verdict.rule), ")", same);
-}
-
 std::string DescribeRanking(const RoundReport& report, const MemberNames& names) {
   using Align = TextTable::Align;
   TextTable table({{"rank", Align::kRight},
-                   {names.by_model() ? "model" : "node"},
-                   {names.by_model() ? "node" : "model"},
+                   {"model"},
+                   {"node"},
                    {"score", Align::kRight},
                    {"tokens", Align::kRight},
                    {"time", Align::kRight}});
   for (const ReportedAnswer* one : report.ranking) {
     const Usage& usage = one->answer->usage;
-    table.Add({absl::StrCat(one->rank), names.by_model() ? names.ModelOf(one->name) : one->name,
-               names.by_model() ? one->name : one->answer->model,
+    table.Add({absl::StrCat(one->rank), names.ModelOf(one->name), one->name,
                one->score ? FormatMicroPoints(*one->score) : "-",
                FormatOptional(usage.completion_tokens),
                ElapsedText(usage)});
@@ -190,18 +164,17 @@ std::string ContentOf(const ChatMessage& message) {
 
 std::string DescribeQuestion(const Query& query, const Screen& screen) {
   const auto asked = AskedMessages(query);
-  if (!screen.terminal || asked.empty()) return "";
+  if (asked.empty()) return "";
   return screen.Entry("Question   ", Shorten(PrintableLine(ContentOf(asked.back())), 200));
 }
 
 std::string DescribeAnswers(const RoundReport& report, const Screen& screen, bool has_text) {
   const auto shown = [&](Answer answer) {
     if (has_text) answer.text.clear();
-    return screen.terminal ? AnswerAndCalls(answer, screen)
-                           : PrintableText(TextWithCalls(answer)) + "\n";
+    return QuotedAnswer(answer, screen);
   };
   if (IsCheck(report.proof.query)) {
-    return "The checked text:\n" + AnswerText(report.proof.query.parent->winner, screen);
+    return "The checked text:\n" + QuotedText(report.proof.query.parent->winner, screen);
   }
   if (report.delivery.ending == Delivery::Ending::kWithheld) return "";
   if (KeepsFirstWinner(report.proof.reply) && report.earlier != nullptr) {
@@ -212,10 +185,7 @@ std::string DescribeAnswers(const RoundReport& report, const Screen& screen, boo
   const MemberNames names(report);
   std::string text;
   for (const ReportedAnswer& one : report.answers) {
-    absl::StrAppend(&text, text.empty() ? "" : "\n", "--- Answer of ",
-                    screen.terminal
-                        ? names(one.name)
-                        : absl::StrCat(one.name, " (", PrintableLine(one.answer->model), ")"),
+    absl::StrAppend(&text, text.empty() ? "" : "\n", "--- Answer of ", names(one.name),
                     ", not scored and not chosen by the council:\n", shown(*one.answer));
   }
   return text;
@@ -267,40 +237,50 @@ std::string DescribePictures(const Conversation& conversation) {
   return text;
 }
 
-std::string DescribeTrust(const CheckedBundle& bundle) {
-  return DescribeTrust(bundle.roster, bundle.authenticated, bundle.checks);
+std::string DescribeTrust(const CheckedBundle& bundle) { return TrustInWords(bundle.authenticated); }
+
+std::string DescribeOrigin(const Roster& roster, bool authenticated, const RoundId& round,
+                           const Screen& screen) {
+  return absl::StrCat(screen.Entry("Proof      ", TrustInWords(authenticated)), "Roster     ",
+                      roster.cluster_id().Hex(), "\nEpoch      ", roster.epoch(), "\nRound      ",
+                      round.Hex(), "\n");
 }
 
-std::string DescribeTrust(const Roster& roster, bool authenticated,
-                          const std::vector<Check>& checks) {
-  const std::string cluster = roster.cluster_id().Hex();
-  const uint32_t epoch = roster.epoch();
-  if (!authenticated) {
-    return absl::StrCat("valid for the roster that it contains (epoch ", epoch, ", cluster_id ",
-                        cluster, "), but not authenticated, because anyone can create a roster; ",
-                        "set --roster to one that you trust");
+std::string OutcomeInWords(const RoundReport& report) {
+  const MemberNames names(report);
+  if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
+  if (const auto check = CheckOf(report)) return check->headline;
+  if (report.proof.query.review) {
+    return "a review with " + FormatCount(FindingsOf(report.proof).findings.size(), "finding");
   }
-  std::vector<std::string> names;
-  for (const Check& check : checks) names.push_back(check.name);
-  return absl::StrCat("verified with your roster (epoch ", epoch, ", cluster_id ", cluster,
-                      "): ", absl::StrJoin(names, ", "));
+  const std::string winner = names(report.winner->name);
+  if (report.delivery.ending == Delivery::Ending::kWithheld) {
+    return absl::StrCat("no call is delivered; the call of ", winner, " ranks first, but is withheld");
+  }
+  std::vector<std::string> others = report.winner->support;
+  std::erase(others, report.winner->name);
+  const std::string same =
+      others.empty() ? "" : absl::StrCat("; ", names.List(others), " gave the same result");
+  if (!report.judged()) return absl::StrCat(winner, " wins without judges", same);
+  return absl::StrCat(report.tie > 0 ? absl::StrCat(TieInWords(*report.tie), ": ", winner, "'s, with ")
+                                     : absl::StrCat(winner, " wins with "),
+                      FormatMicroPoints(*report.winner->score),
+                      report.proof.verdict.rule == Rule::kMembersFirst
+                          ? " of 20 (rule "
+                          : " of 20 (mean score per criterion, rule ",
+                      RuleName(report.proof.verdict.rule), ")", same);
 }
 
 std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   const CheckedBundle& bundle = report.proof;
-  const MemberNames names = NamesOn(screen, report);
-  std::string text = screen.Entry("Outcome    ", OutcomeInWords(report, names));
+  const MemberNames names(report);
+  std::string text = screen.Entry("Outcome    ", OutcomeInWords(report));
   text += DescribeConfidence(report, screen);
   if (const std::string too_long = TooLongWarning(bundle); !too_long.empty()) {
     text += screen.Entry("Warning    ", PrintableLine(too_long));
   }
-  if (!screen.terminal) {  // which has them at the end
-    for (const std::string& line : ObjectionLines(report, names)) {
-      text += screen.Entry("Doubt      ", line);
-    }
-  }
   if (report.delivery.ending == Delivery::Ending::kRefusal) {
-    absl::StrAppend(&text, "Refusal    ", report.delivery.reply.text, "\n");
+    text += screen.Entry("Refusal    ", report.delivery.reply.text);
   }
   if (report.winner && !bundle.query.review) {
     absl::StrAppend(&text, DescribeRanking(report, names), DescribeResults(report, screen),
@@ -313,37 +293,36 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   }
   if (bundle.query.candidates.empty()) {
     absl::StrAppend(&text, "Answers    ", Participation(report, Phase::kAnswer, screen),
-                    "           ended: ", ClosedBy(bundle, Phase::kAnswer, screen), "\n");
+                    "           ended: ", ClosedBy(bundle, Phase::kAnswer), "\n");
   } else {
     absl::StrAppend(&text, "Answers    ", bundle.query.candidates.size(), " from the client\n");
   }
   const ReportedPhase& sheets = report.of(Phase::kSheet);
   absl::StrAppend(&text, "Scores     ", Participation(report, Phase::kSheet, screen));
   if (sheets.ran) {
-    absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, sheets.phase, screen), "\n");
+    absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, sheets.phase), "\n");
   }
-  if (screen.terminal && !report.judges.empty()) {
+  if (!report.judges.empty()) {
     text += screen.Entry("           ", JudgesTimes(report, names));
   }
   if (const std::string declined = Declined(report, names); !declined.empty()) {
     text += screen.Entry("           ", declined);
   }
   if (report.judged() && !bundle.query.review && !IsCheck(bundle.query)) {
-    text += screen.Entry(screen.terminal ? "Margin     " : "Contested  ",
+    text += screen.Entry("Margin     ",
                          ContestedInWords(report.contested, sheets.received,
                                           bundle.roster.panel_faulty(Phase::kSheet)));
   }
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
   const std::string cost = DescribeBill(report.bill);
-  if (bundle.verdict.outcome == Outcome::kCancelled || (screen.terminal && cost != kUnknownCost)) {
+  if (bundle.verdict.outcome == Outcome::kCancelled || cost != kUnknownCost) {
     text += screen.Entry("Cost       ", cost == kUnknownCost
                                             ? "unknown; providers can charge for interrupted calls"
                                             : cost);
   }
   absl::StrAppend(&text, DescribePanels(report, screen), DescribePictures(bundle.query));
   text += screen.Entry("Signed     ", SignedBy(bundle, names));
-  text += screen.Entry("Proof      ", DescribeTrust(bundle));
-  absl::StrAppend(&text, "Round      ", bundle.round.Hex(), "\n");
+  text += DescribeOrigin(bundle.roster, bundle.authenticated, bundle.round, screen);
   if (report.earlier_round) absl::StrAppend(&text, "Earlier    ", report.earlier_round->Hex(), "\n");
   if (report.later_round) absl::StrAppend(&text, "Later      ", report.later_round->Hex(), "\n");
   return text + RemarksBelow(report, screen);

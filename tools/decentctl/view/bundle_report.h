@@ -17,17 +17,18 @@ std::string TextWithCalls(const Answer& answer);
 // The same for a message, with a note in the place of each picture.
 std::string ContentOf(const ChatMessage& message);
 
-// These texts are safe to print. For a terminal, they name members by their models, and indent
-// members' texts.
+// These texts are safe to print. They name members by their models, and quote members' texts.
 
-// The beginning of the last message. Empty in a pipe.
+// The beginning of the last message.
 std::string DescribeQuestion(const Query& query, const Screen& screen);
 // The winning answer, or empty if its calls are withheld. If the round failed, all answers that
 // arrived, marked as not scored. For a check, the given text below a heading.
 // `has_text`: the terminal already shows the text of the only answer.
 std::string DescribeAnswers(const RoundReport& report, const Screen& screen = {},
                             bool has_text = false);
-// Outcome, ranking, missing members, signers, and the state of the proof.
+// One line, such as "gpt-5 wins with 18.00 of 20" or "failed, too few answers".
+std::string OutcomeInWords(const RoundReport& report);
+// For --details: the outcome, the ranking, missing members, signers, and the proof with its hashes.
 std::string DescribeRound(const RoundReport& report, const Screen& screen = {});
 // One line for each check that the verifier passed.
 std::string DescribeChecks(const std::vector<Check>& checks, const Screen& screen);
@@ -35,8 +36,9 @@ std::string DescribeChecks(const std::vector<Check>& checks, const Screen& scree
 std::string DescribePictures(const Conversation& conversation);
 // Whether the proof is verified under a trusted roster. Only then the text contains "verified".
 std::string DescribeTrust(const CheckedBundle& bundle);
-std::string DescribeTrust(const Roster& roster, bool authenticated,
-                          const std::vector<Check>& checks);
+// The same with the roster's epoch and cluster id, and the round's whole id.
+std::string DescribeOrigin(const Roster& roster, bool authenticated, const RoundId& round,
+                           const Screen& screen);
 // The money, or else the tokens of all members.
 std::string DescribeBill(const Bill& bill);
 // REQUIRES: `tie` of an AggregateResult is not 0.

@@ -22,6 +22,7 @@
 #include "tools/decentctl/view/board_view.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
+#include "tools/decentctl/view/quoted_text.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -67,14 +68,13 @@ std::string DescribeMedians(const RoundReport& report, const ReportedAnswer& ans
   std::vector<std::string> parts;
   for (const double points : MediansInPoints(report, answer)) {
     const std::string& name = names[parts.size()];
-    parts.push_back(Concat(screen.terminal ? CriterionInWords(name) : name, " ",
+    parts.push_back(Concat(CriterionInWords(name), " ",
                            FormatMicroPoints(std::llround(points * 1e6))));
   }
   return screen.Entry("   ", "Geometric median: " + Join(parts, ", "));
 }
 
-std::string WhyLost(const RoundReport& report, const Answer* answer, Loss by_rule,
-                    const Screen& screen) {
+std::string WhyLost(const RoundReport& report, const Answer* answer, Loss by_rule) {
   const auto own = std::ranges::find(report.answers, answer, &ReportedAnswer::answer);
   if (own != report.answers.end() && IsMostlySkipped(report.proof, own - report.answers.begin())) {
     return "too long, so the judges did not read it";
@@ -91,20 +91,18 @@ std::string WhyLost(const RoundReport& report, const Answer* answer, Loss by_rul
       return "lost by the judges' scores";
     case Loss::kSupport:
       return "lost to an equally good result that more members gave";
-    case Loss::kLot:  // a pipe keeps the words of earlier releases
-      return screen.terminal ? "lost a random tie-break against an equally good answer"
-                             : "lost to an equally good answer by lot";
+    case Loss::kLot:
+      return "lost a random tie-break against an equally good answer";
     case Loss::kInvalid:
       return "lost because its JSON has a repeated name";
     case Loss::kNone:
       break;
   }
-  if (screen.terminal && RanksByCriteria(report)) return "lost with a lower geometric median";
+  if (RanksByCriteria(report)) return "lost with a lower geometric median";
   return Concat("lost by the rule ", RuleName(report.proof.verdict.rule));
 }
 
-std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer,
-                      const Screen& screen) {
+std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
   if (const auto check = CheckOf(report)) {
     if (std::ranges::count(check->differing, answer.name) > 0)
       return "another result than the text";
@@ -114,13 +112,13 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer,
   if (report.delivery.ending == Delivery::Ending::kWithheld && answer.equals_winner) {
     return "its calls are withheld";
   }
-  if (&answer == report.winner && screen.terminal && KeepsFirstWinner(report.proof.reply)) {
+  if (&answer == report.winner && KeepsFirstWinner(report.proof.reply)) {
     return "the best new answer, but the first answer stays";
   }
-  if (screen.terminal && IsSolo(report)) return "the only answer";
+  if (IsSolo(report)) return "the only answer";
   if (&answer == report.winner) return "the winner";
   if (answer.equals_winner) return "equal to the winner";
-  return WhyLost(report, answer.answer, answer.loss, screen);
+  return WhyLost(report, answer.answer, answer.loss);
 }
 
 bool Skips(const RoundReport& report, const ReportedJudge& judge, const ReportedAnswer& answer) {
@@ -128,14 +126,10 @@ bool Skips(const RoundReport& report, const ReportedJudge& judge, const Reported
   return std::ranges::count(JudgesSkipping(report.proof, position), judge.name) > 0;
 }
 
-// A pipe has one part for each judge.
 std::vector<std::string> DescribeObjectors(const RoundReport& report, const MemberNames& names) {
-  std::vector<std::string> judges, parts;
-  for (const auto& one : report.confidence.objections) {
-    judges.push_back(one.judge);
-    parts.push_back(names(one.judge) + " objects");
-  }
-  if (!names.by_model() || judges.empty()) return parts;
+  std::vector<std::string> judges;
+  for (const auto& one : report.confidence.objections) judges.push_back(one.judge);
+  if (judges.empty()) return {};
   return {Concat(names.List(judges), judges.size() == 1 ? " objects" : " object",
                  KeepsFirstWinner(report.proof.reply) ? " to the first answer" : "")};
 }
@@ -151,7 +145,7 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
     std::erase(differing, report.answers[position].name);
   }
   std::vector<std::string> parts = DescribeObjectors(report, names);
-  if (names.by_model() && !others.empty() && report.proof.query.candidates.empty()) {
+  if (!others.empty() && report.proof.query.candidates.empty()) {
     if (DisputedResults(report).empty()) return parts.empty() ? "none" : Join(parts, "; ");
     if (!differing.empty()) parts.push_back(names.List(differing) + " gave another result");
   }
@@ -164,11 +158,7 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
     if (Skips(report, judge, *report.winner)) continue;
     if (!judge.dissents || !std::ranges::all_of(judge.prefers, differs)) continue;
     if (RanksOnly(*judge.sheet) && report.winner->answer->tool_calls.empty()) continue;
-    if (names.by_model()) {
-      judges_by_favourite[judge.prefers[0]].push_back(judge.name);
-    } else {
-      parts.push_back(Concat(judge.name, " prefers ", judge.prefers[0]));
-    }
+    judges_by_favourite[judge.prefers[0]].push_back(judge.name);
   }
   for (const auto& [author, judges] : judges_by_favourite) {
     parts.push_back(Concat(names.List(judges), judges.size() == 1 ? " prefers" : " prefer",
@@ -181,16 +171,14 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
 std::string RankedAnswer(const RoundReport& report, const ReportedAnswer& one, const Screen& screen,
                          const std::string& explain) {
   Answer answer = *one.answer;
-  const std::string whole = TextWithCalls(answer), excerpt = ExcerptOf(answer);
-  const bool is_brief = excerpt == Trim(whole) && answer.tool_calls.empty() && IsOnlyProse(whole);
-  if (!screen.terminal || is_brief) return screen.Entry("   > ", excerpt);
-  if (&one != report.winner && whole == TextWithCalls(*report.winner->answer)) return "";
-  const bool omits_text =
-      !explain.empty() && !IsSolo(report) && answer.text.size() > kMaxBriefBytes;
-  if (!omits_text) return AnswerAndCalls(answer, screen, /*among_rows=*/true);
+  const bool is_long = answer.text.size() > kMaxBriefBytes;
+  const bool repeats_winner =
+      &one != report.winner && TextWithCalls(answer) == TextWithCalls(*report.winner->answer);
+  if (repeats_winner && (is_long || !answer.tool_calls.empty())) return "";
+  if (!is_long || explain.empty() || IsSolo(report)) return QuotedAnswer(answer, screen);
   answer.text.clear();
   return Concat(screen.Faint(Concat("   Its text: ", explain, " --answer ", one.rank)), "\n",
-                AnswerAndCalls(answer, screen, /*among_rows=*/true));
+                QuotedAnswer(answer, screen));
 }
 
 std::string DescribeSupport(const RoundReport& report, const MemberNames& names,
@@ -200,7 +188,7 @@ std::string DescribeSupport(const RoundReport& report, const MemberNames& names,
   const std::string members = Concat("(", names.List(support), ")");
   if (report.unread)
     return screen.Entry("Support    ", Concat(share, " the winning text ", members));
-  if (screen.terminal && report.confidence.basis == Basis::kGoodScores) return "";  // no result
+  if (report.confidence.basis == Basis::kGoodScores) return "";  // no result
   const char* bound = UncomparedAnswers(report.proof).empty() ? "" : "at least ";
   return screen.Entry("Support    ", Concat(bound, share, " the winning result ", members));
 }
@@ -254,7 +242,7 @@ std::string DescribeObjection(const JudgeObjection& objection, const MemberNames
 }
 
 std::string DescribeAssurance(const RoundReport& report, const Screen& screen) {
-  const MemberNames names = NamesOn(screen, report);
+  const MemberNames names(report);
   const std::optional<Assurance>& assurance = report.delivery.assurance;
   if (!assurance) return "";
   const size_t proposers =
@@ -278,9 +266,8 @@ std::string DescribeAssurance(const RoundReport& report, const Screen& screen) {
 
 std::string DescribeResults(const RoundReport& report, const Screen& screen) {
   if (IsCheck(report.proof.query)) return "";
-  const MemberNames names = NamesOn(screen, report);
-  const std::vector<HeldResult> results =
-      screen.terminal ? DisputedResults(report) : ResultsOf(report);
+  const MemberNames names(report);
+  const std::vector<HeldResult> results = DisputedResults(report);
   if (results.size() < 2 || !report.proof.query.candidates.empty() || report.unread) return "";
   std::string text;
   for (const HeldResult& result : results) {
@@ -288,7 +275,7 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
     const std::string held = !result.answer->tool_calls.empty() ? ExcerptOf(*result.answer)
                              : !result.claim.empty()            ? PrintableLine(result.claim)
                                                                 : "";
-    const std::string rank = first ? "first" : WhyLost(report, result.answer, result.loss, screen);
+    const std::string rank = first ? "first" : WhyLost(report, result.answer, result.loss);
     text += screen.Entry(
         first ? "Results    " : "           ",
         Concat(names.List(result.members), " (", rank, ")", held.empty() ? "" : ": ", held));
@@ -306,12 +293,12 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
 
 std::string DescribeReasons(const RoundReport& report, const Screen& screen,
                             const Invocation& invocation, const std::string& explain) {
-  const MemberNames names = NamesOn(screen, report);
+  const MemberNames names(report);
   if (report.proof.query.review) {
     return "\n" +
            DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
   }
-  const std::optional<Board> board = screen.terminal ? BoardOf(report) : std::nullopt;
+  const std::optional<Board> board = BoardOf(report);
   const char* unit = RanksByOtherScore(report) ? " points in the criteria" : " points";
   std::string text;
   for (const ReportedAnswer* one : report.ranking) {
@@ -319,7 +306,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
     Append(
         text, "\n",
         screen.Entry(Concat(one->rank, ". "), Concat(names(one->name), board ? "" : ", " + points,
-                                                     ": ", WhyRanked(report, *one, screen))),
+                                                     ": ", WhyRanked(report, *one))),
         RankedAnswer(report, *one, screen, explain),
         board ? DescribeCriteria(*board, one->name, names, screen)
               : DescribeMedians(report, *one, screen),
@@ -329,29 +316,28 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
     text += "\nThe judges' reasons need a roster of version 3; see '" +
             invocation.Advised("roster upgrade") + "'.\n";
   }
-  if (IsCheck(report.proof.query)) return text + (screen.terminal ? "\n" : "");
-  if (board || (screen.terminal && IsSolo(report))) return text + "\n";
-  const std::string sides = DescribeSupport(report, names, screen) +
-                            screen.Entry("Dissent    ", DescribeDissent(report, names));
-  return screen.terminal ? Concat(text, "\n", sides) : sides + text;
+  if (board || IsCheck(report.proof.query) || IsSolo(report)) return text + "\n";
+  return Concat(text, "\n", DescribeSupport(report, names, screen),
+                screen.Entry("Dissent    ", DescribeDissent(report, names)));
 }
 
 std::string DescribeDecision(const RoundReport& report, const Screen& screen) {
-  const std::optional<Board> board = screen.terminal ? BoardOf(report) : std::nullopt;
+  const std::optional<Board> board = BoardOf(report);
   if (!board) return "";
   return Concat(DescribeBoard(*board, MemberNames(report), screen), "\n",
                 DescribeConfidence(report, screen));
 }
 
+std::string DescribeVeto(const RoundReport& report, const Screen& screen) {
+  const std::string veto = WhyVetoed(report.proof);
+  return veto.empty() ? "" : screen.Entry("Withheld   ", "from programs by default, because " + veto);
+}
+
 std::string DescribeConfidence(const RoundReport& report, const Screen& screen) {
   const ReportedConfidence& confidence = report.confidence;
-  const std::string veto = WhyVetoed(report.proof);
-  const std::string withheld =
-      veto.empty() ? "" : screen.Entry("Withheld   ", "from programs by default, because " + veto);
+  const std::string withheld = DescribeVeto(report, screen);
   if (!confidence.level) return withheld;
   std::string text = Concat(ConfidenceName(*confidence.level), ". ", confidence.text);
-  if (!screen.terminal) return screen.Entry("Confidence ", text) + withheld;
-  if (confidence.basis == Basis::kGoodScores) text = "not cross-checked. No result to compare.";
   const size_t objections = confidence.objections.size();
   const auto can_object = [](const ReportedJudge& judge) { return !RanksOnly(*judge.sheet); };
   if (objections > 0) {
@@ -383,13 +369,13 @@ nlohmann::ordered_json CriteriaAsJson(const RoundReport& report) {
 }
 
 std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen) {
-  if (!screen.terminal || !report.proof.query.candidates.empty()) return "";
-  const MemberNames names = NamesOn(screen, report);
+  if (!report.proof.query.candidates.empty()) return "";
+  const MemberNames names(report);
   std::string text;
   for (const ReportedAnswer& one : report.answers) {
     Append(text, "\n",
            screen.Striking(Concat("The answer of ", names(one.name), ", without a verdict:")), "\n",
-           AnswerAndCalls(*one.answer, screen));
+           QuotedAnswer(*one.answer, screen));
   }
   return text;
 }

@@ -10,27 +10,23 @@
 namespace decentd {
 namespace {
 
-std::string FindingInPipe(const ListedFinding& one, const std::string& label) {
+// As a compiler prints an error: the place and the message on one line, and then the source.
+std::string FindingWithQuote(ListedFinding one, const std::string& label, const MemberNames& names,
+                             const Screen& screen) {
+  for (std::string& member : one.found_by) member = names(member);
   std::vector<std::string> others = PlacesOf(one);
   if (!others.empty()) others.erase(others.begin());
-  return Concat(one.place.file.empty() ? "-" : PrintableLine(one.place.file), ":", one.place.line,
-                ": ", SeverityName(one.severity), ": ", PrintableLine(one.text), " [",
-                CountsOf(one), others.empty() ? "" : "; also at ",
-                PrintableLine(Join(others, ", ")), label, "]\n");
-}
-
-std::string FindingOnTerminal(ListedFinding one, const std::string& label, const MemberNames& names,
-                              const Screen& screen) {
-  for (std::string& member : one.found_by) member = names(member);
-  const std::string severity(SeverityName(one.severity));
-  const std::string places = PrintableLine(Join(PlacesOf(one), ", "));
-  std::string out = screen.Entry(severity + "  ",
-                                 Concat(places, places.empty() ? "" : "  ", CountsOf(one), label));
-  out.replace(0, severity.size(),
-              one.unfolded ? screen.Striking(severity) : screen.Faint(severity));
-  out += screen.Indented(one.text);
+  const std::string severity = Concat(SeverityName(one.severity), ":");
+  const std::string line = Concat(one.place.file.empty() ? "-" : one.place.file, ":", one.place.line,
+                                  ": ", severity, " ", one.text, " [", CountsOf(one),
+                                  others.empty() ? "" : "; also at ", Join(others, ", "), label, "]");
+  std::string out = screen.Indented(PrintableLine(line)).substr(2);
+  if (const size_t at = out.find(severity); at != std::string::npos) {
+    out.replace(at, severity.size(),
+                one.unfolded ? screen.Striking(severity) : screen.Faint(severity));
+  }
   if (one.place.quote.empty()) return out;
-  return out + screen.Faint(screen.Indented(Concat(one.place.line, " | ", one.place.quote), 6));
+  return out + screen.Faint(screen.Indented(Concat(one.place.line, " | ", one.place.quote), 4));
 }
 
 std::string TextsOfFinders(const ListedFinding& one, bool with_reasons, const MemberNames& names,
@@ -64,12 +60,11 @@ std::string DescribeFinding(const ListedFinding& finding, const std::string& lab
                             ShownFindings shown, const MemberNames& names, const Screen& screen) {
   if (!finding.unfolded && shown == ShownFindings::kUnfolded) return "";
   const std::string end = label.empty() ? "" : "; " + label;
-  std::string out = screen.terminal ? FindingOnTerminal(finding, end, names, screen)
-                                    : FindingInPipe(finding, end);
+  std::string out = FindingWithQuote(finding, end, names, screen);
   if (shown != ShownFindings::kUnfolded) {
     out += TextsOfFinders(finding, shown == ShownFindings::kWithReasons, names, screen);
   }
-  return screen.terminal ? out + "\n" : out;
+  return out + "\n";
 }
 
 std::string FoldedInWords(const FindingList& list) {

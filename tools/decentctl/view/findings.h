@@ -11,7 +11,7 @@ namespace decentd {
 
 enum class ShownFindings : uint8_t { kUnfolded, kAll, kWithReasons };
 
-// In a pipe, each finding begins with "FILE:LINE: ", as editors expect. "-" and 0 are unknown.
+// Each finding begins with "FILE:LINE: ", as editors expect. "-" and 0 are unknown.
 std::string DescribeFindings(const FindingList& list, ShownFindings shown, const MemberNames& names,
                              const Screen& screen);
 

@@ -19,25 +19,21 @@ constexpr size_t kWidth = 80;
 
 // A column that shows one field of a member's row as a share of another one.
 struct Rate {
-  const char *piped_title, *title, *field, *base;
-  const char* TitleOn(const Screen& screen) const { return screen.terminal ? title : piped_title; }
+  const char *title, *field, *base;
 };
-constexpr Rate kRates[] = {{"won", "won", "won", "answers"},
-                           {"alone", "none agreed", "alone", "answers"},
-                           {"overruled", "another won", "overruled", "answers"},
-                           {"", "check won", "check_won", "check_answers"},
-                           {"", "check: none agreed", "check_alone", "check_answers"},
-                           {"objected", "objected", "objected", "sheets"},
-                           {"missing", "missing", "missing", "rounds"}};
-
-const char* TitleOfChanged(const Screen& screen) {
-  return screen.terminal ? "decided the result" : "changed";
-}
+constexpr Rate kRates[] = {{"won", "won", "answers"},
+                           {"none agreed", "alone", "answers"},
+                           {"another won", "overruled", "answers"},
+                           {"check won", "check_won", "check_answers"},
+                           {"check: none agreed", "check_alone", "check_answers"},
+                           {"objected", "objected", "sheets"},
+                           {"missing", "missing", "rounds"}};
+constexpr char kTitleOfMember[] = "model (member)", kTitleOfChanged[] = "decided the result";
 
 uint64_t Number(const Json& json, const char* name) { return CountAt(json, {name}).value_or(0); }
 
 std::string Paragraph(size_t width, const std::string& text, const std::string& label = "") {
-  return Screen{.terminal = true, .width = width}.Entry(label, PrintableLine(text));
+  return Screen{.width = width}.Entry(label, PrintableLine(text));
 }
 
 // A rare event must not look like none, and a rare exception not like all.
@@ -50,16 +46,16 @@ std::string Share(const Json& row, const char* part, const char* whole) {
 }
 
 // The member's name is never displaced, so that a model's name cannot imitate another member.
-std::string Label(const Json& row, size_t width, bool model_first) {
+std::string Label(const Json& row, size_t width) {
   const std::string name = Shorten(PrintableLine(TextAt(row, {"member"})), width / 2);
   const char* mark = ValueAt(row, {"current"}) == true ? "" : "*";
-  const std::string member = model_first ? Concat(" (", name, ")", mark) : Concat(name, mark, " ");
+  const std::string member = Concat(" (", name, ")", mark);
   std::string model = PrintableLine(TextAt(row, {"model"}));
-  if (model_first) std::erase_if(model, [](char c) { return c == '(' || c == ')'; });
+  std::erase_if(model, [](char c) { return c == '(' || c == ')'; });
   if (model.empty()) model = ValueAt(row, {"other_models"}) == true ? "(others)" : "(unknown)";
   const size_t room = width - DisplayWidth(member);
   if (DisplayWidth(model) > room) model.erase(0, model.rfind('/') + 1);
-  return model_first ? Shorten(model, room) + member : member + Shorten(model, room);
+  return Shorten(model, room) + member;
 }
 
 std::string Time(const Json& row, const char* name) {
@@ -68,15 +64,13 @@ std::string Time(const Json& row, const char* name) {
   return *ms > 86'400'000 ? ">1 day" : DurationText(absl::Milliseconds(static_cast<int64_t>(*ms)));
 }
 
-std::string Money(const Json& row, bool for_person) {
+std::string Money(const Json& row) {
   const Json& usd = ValueAt(row, {"cost_usd"});
   const bool partial = Number(row, "unpriced_calls") > 0;
   const double value = usd.is_number() ? usd.get<double>() : -1;
   if (value < 0 || (partial && value == 0)) return "unknown";
   if (value == 0) return IsPlanModel(TextAt(row, {"model"})) ? "in your plan" : "$0";
-  const char* at_least = partial ? Symbol("≥", ">=") : "";
-  if (for_person) return at_least + FormatUsd(value);
-  return absl::StrFormat("%s$%.*f", at_least, value < 1 ? 4 : value < 1e4 ? 2 : 0, value);
+  return (partial ? Symbol("≥", ">=") : "") + FormatUsd(value);
 }
 
 std::string Tokens(const Json& row) {
@@ -85,11 +79,9 @@ std::string Tokens(const Json& row) {
   return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
 }
 
-const char* Title(bool model_first) { return model_first ? "model (member)" : "member, model"; }
-
-std::string Costs(const Json& rows, size_t width, bool model_first) {
+std::string Costs(const Json& rows, size_t width) {
   constexpr auto kRight = TextTable::Align::kRight;
-  TextTable costs({{Title(model_first)},
+  TextTable costs({{kTitleOfMember},
                    {"rounds", kRight},
                    {"time", kRight},
                    {"tokens", kRight},
@@ -97,49 +89,48 @@ std::string Costs(const Json& rows, size_t width, bool model_first) {
   bool former = false;
   for (const Json& row : rows) {
     former |= ValueAt(row, {"current"}) != true;
-    costs.Add({Label(row, 34, model_first), Concat(Number(row, "rounds")),
-               Time(row, "mean_answer_ms"), Tokens(row), Money(row, /*for_person=*/model_first)});
+    costs.Add({Label(row, 34), Concat(Number(row, "rounds")),
+               Time(row, "mean_answer_ms"), Tokens(row), Money(row)});
   }
   return Concat(costs.Folded(0, width), former ? "* an earlier model or member\n" : "");
 }
 
-// A pipe keeps the columns of the releases.
-std::vector<const Rate*> RatesOn(const Screen& screen, const Json& rows) {
+std::vector<const Rate*> RatesOf(const Json& rows) {
   const bool has_checks = std::any_of(
       rows.begin(), rows.end(), [](const Json& row) { return Number(row, "check_answers") > 0; });
   std::vector<const Rate*> shown;
   for (const Rate& rate : kRates) {
     const bool of_checks = std::string_view(rate.base) == "check_answers";
-    if (!of_checks || (has_checks && screen.terminal)) shown.push_back(&rate);
+    if (!of_checks || has_checks) shown.push_back(&rate);
   }
   return shown;
 }
 
 std::string Tables(const Json& rows, const Screen& screen) {
-  const std::vector<const Rate*> rates = RatesOn(screen, rows);
-  std::vector<TextTable::Column> columns = {{Title(screen.terminal)}};
+  const std::vector<const Rate*> rates = RatesOf(rows);
+  std::vector<TextTable::Column> columns = {{kTitleOfMember}};
   for (const Rate* rate : rates)
-    columns.push_back({rate->TitleOn(screen), TextTable::Align::kRight});
-  columns.push_back({TitleOfChanged(screen), TextTable::Align::kRight});
+    columns.push_back({rate->title, TextTable::Align::kRight});
+  columns.push_back({kTitleOfChanged, TextTable::Align::kRight});
   TextTable results(columns);
   for (const Json& row : rows) {
-    std::vector<std::string> cells = {Label(row, 27, screen.terminal)};
+    std::vector<std::string> cells = {Label(row, 27)};
     for (const Rate* rate : rates) {
       cells.push_back(Share(row, rate->field, rate->base));
       const uint64_t base = Number(row, rate->base);
-      if (screen.terminal && base > 0) Append(cells.back(), " of ", base);
+      if (base > 0) Append(cells.back(), " of ", base);
     }
     cells.push_back(Concat(Number(row, "changed")));
     results.Add(cells);
   }
-  return Concat(results.Folded(0, screen.width), "\n", Costs(rows, screen.width, screen.terminal));
+  return Concat(results.Folded(0, screen.width), "\n", Costs(rows, screen.width));
 }
 
 // Names each kind of cost that the sum lacks.
-std::string Total(const Json& reply, size_t width, bool for_person) {
+std::string Total(const Json& reply, size_t width) {
   const Json& total = ValueAt(reply, {"total"});
   std::string text =
-      Concat("Total cost: ", Money(total, for_person), ". Tokens: ", Tokens(total), ".");
+      Concat("Total cost: ", Money(total), ". Tokens: ", Tokens(total), ".");
   if (const uint64_t count = Number(total, "unpriced_calls"); count > 0) {
     Append(text, " The price of ", FormatCount(count, "call"), " is unknown.");
   }
@@ -176,7 +167,7 @@ std::string Omissions(const Json& reply, size_t width, const Invocation& invocat
 
 std::string ModelCostsText(const nlohmann::ordered_json& reply, const Screen& screen) {
   const Json& rows = ItemsAt(reply, {"data"});
-  return rows.empty() ? "" : members_view::Costs(rows, screen.width, /*model_first=*/true);
+  return rows.empty() ? "" : members_view::Costs(rows, screen.width);
 }
 
 std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
@@ -197,18 +188,17 @@ std::string MembersText(const nlohmann::ordered_json& reply, const Screen& scree
                             failed > 0 ? Concat(", of which ", failed, " failed") : "", "\n",
                             Omissions(reply, width, invocation));
   // The total comes last, where a terminal still shows it.
-  const std::string total =
-      screen.terminal || since > 0 ? members_view::Total(reply, width, screen.terminal) : "";
+  const std::string total = members_view::Total(reply, width);
   if (rows.empty()) return text + total;
   Append(text, "\n", members_view::Tables(rows, screen), "\n");
   const auto define = [&](const char* title, const char* field) {
     text += Paragraph(width, TextAt(reply, {"definitions", field}),
-                      absl::StrFormat("%-*s", screen.terminal ? 20 : 11, title));
+                      absl::StrFormat("%-20s", title));
   };
-  for (const auto* rate : members_view::RatesOn(screen, rows)) {
-    define(rate->TitleOn(screen), rate->field);
+  for (const auto* rate : members_view::RatesOf(rows)) {
+    define(rate->title, rate->field);
   }
-  define(members_view::TitleOfChanged(screen), "changed");
+  define(members_view::kTitleOfChanged, "changed");
   for (const char* column : {"rounds", "time", "cost"}) define(column, column);
   return Concat(text, "\n", Paragraph(width, TextAt(reply, {"caution"})), total);
 }

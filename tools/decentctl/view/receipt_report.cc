@@ -4,6 +4,8 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
 #include "node/core/candidates.h"
 #include "node/core/second_pass.h"
 #include "node/proof/objections.h"
@@ -38,22 +40,6 @@ bool IsReceiptOfCheck(const CheckedReceipt& receipt) {
 // REQUIRES: the query is attached.
 Roster PanelsOfReceipt(const CheckedReceipt& receipt) {
   return RosterOf(receipt.roster, receipt.round, *receipt.query);
-}
-
-// Marks each line, so that a text cannot imitate the report.
-std::string SignedLines(const std::string& text, const std::vector<ToolCall>& calls,
-                        const Screen& screen) {
-  std::string lines;
-  const std::string printable = PrintableText(text);
-  for (const std::string_view line : Split(printable, '\n')) {
-    if (!text.empty()) lines += screen.Entry("  > ", line);
-  }
-  for (const ToolCall& call : calls) {
-    lines +=
-        screen.Entry("  calls ", Concat(call.name, " ", PrintableLine(call.arguments),
-                                        call.id.empty() ? "" : " as " + PrintableLine(call.id)));
-  }
-  return lines;
 }
 
 template <class T>
@@ -135,21 +121,35 @@ Json SignedMessages(const Query& query) {
 
 }  // namespace
 
+std::string SignedLines(std::string_view title, const std::string& text,
+                        const std::vector<ToolCall>& calls, const Screen& screen) {
+  std::string lines = text.empty() ? "" : screen.Entry(absl::StrFormat("%-11s", title), text);
+  for (const ToolCall& call : calls) {
+    const std::string id = call.id.empty() ? "" : " as " + call.id;
+    lines += screen.Entry("Call       ", PrintableLine(Concat(call.name, " ", call.arguments, id)));
+  }
+  return lines;
+}
+
 std::string SignedQuestion(const Query& query, const Screen& screen) {
   std::string text;
   for (const ChatMessage& message : IsCheck(query) ? AskedMessages(query) : query.messages) {
-    Append(text, "Message    ", message.role,
-           message.tool_call_id.empty() ? "" : ", result of " + PrintableLine(message.tool_call_id),
-           message.cache_mark ? ", with a cache mark" : "", "\n",
-           SignedLines(message.content, message.tool_calls, screen));
+    std::string title = message.role == "user" ? "Question" : PrintableLine(message.role);
+    title[0] = absl::ascii_toupper(title[0]);
+    if (!message.tool_call_id.empty()) {
+      text += screen.Entry("Result of  ", PrintableLine(message.tool_call_id));
+    }
+    // An empty message keeps its line, and calls keep the role that made them.
+    text += SignedLines(title, message.content.empty() ? " " : message.content, message.tool_calls,
+                        screen);
+    if (message.cache_mark) text += "Cache mark\n";
   }
   Append(text, DescribePictures(query));
   Json options = SignedOptions(query);
   if (options.erase("checked_text") > 0) {
-    Append(text, "Checked    this text\n", SignedLines(query.parent->winner, {}, screen));
+    text += SignedLines("Checked", query.parent->winner, {}, screen);
   }
-  if (!options.empty()) text += screen.Entry("Options    ", PrintableJson(Dump(options)));
-  return Concat(text, "Expiry     ", FormatLocalTime(query.expiry_unix_ms), "\n");
+  return options.empty() ? text : text + screen.Entry("Options    ", PrintableJson(Dump(options)));
 }
 
 std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen, bool details) {
@@ -167,16 +167,16 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
   if (IsReceiptOfCheck(receipt)) {
     text += "Check      only the bundle shows its outcome, and the judges' reasons\n";
   } else if (receipt.winner) {
-    Append(text, "Winner     ",
-           receipt.candidate ? Concat("answer ", *receipt.candidate + 1, " of the client")
-                             : "the answer of a member",
-           "\n", SignedLines(receipt.winner->text, receipt.winner->tool_calls, screen));
+    text += SignedLines("Answer", receipt.winner->text, receipt.winner->tool_calls, screen);
+    if (receipt.candidate) {
+      Append(text, "Winner     answer ", *receipt.candidate + 1, " of the client\n");
+    }
     if (receipt.withheld.value_or(Withheld::kNo) != Withheld::kNo) {
       Append(text, "Withheld   the calls must not be executed: ", WithheldName(*receipt.withheld),
              "\n");
     }
   } else if (decided) {
-    text += "Winner     not attached\n";
+    text += "Answer     not attached\n";
   }
   const bool has_calls = receipt.winner && !receipt.winner->tool_calls.empty();
   if (receipt.may_be_held || (has_calls && !receipt.withheld)) {
@@ -184,7 +184,7 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
   }
   if (receipt.query && IsMergePass(*receipt.query)) {
     Append(text, "Merge      a second pass; only both bundles show whether it quotes round ",
-           receipt.query->parent->round.Hex(), " correctly\n");
+           receipt.query->parent->round.Hex().substr(0, 8), " correctly\n");
   }
   text +=
       screen.Entry("Unchecked  ", Join(UncheckedParts(receipt), ", ") +
@@ -193,11 +193,9 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
     const auto reply = std::ranges::find(receipt.checks, "reply", &Check::name);
     return reply == receipt.checks.end() ? text : text + screen.Entry("Reply      ", reply->detail);
   }
-  const std::string trust = DescribeTrust(receipt.roster, receipt.authenticated, receipt.checks);
-  return Concat(DescribeChecks(receipt.checks, screen), text, "Signed     ",
+  return Concat(text, DescribeChecks(receipt.checks, screen), "Signed     ",
                 Join(SignersOf(receipt), ", "), "\n",
-                screen.Entry("Proof      ", "receipt, " + trust), "Round      ",
-                receipt.round.Hex(), "\n");
+                DescribeOrigin(receipt.roster, receipt.authenticated, receipt.round, screen));
 }
 
 Json ReceiptAsJson(const CheckedReceipt& receipt) {

@@ -2,12 +2,18 @@
 #pragma once
 
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "node/proof/receipt.h"
 #include "node/report/json.h"
 #include "tools/decentctl/view/screen.h"
 
 namespace decentd {
+
+// A text and its calls, as entries of a report. `title` has at most ten columns. Safe for a terminal.
+std::string SignedLines(std::string_view title, const std::string& text,
+                        const std::vector<ToolCall>& calls, const Screen& screen);
 
 // All messages and options, because each can steer the answer. Safe for a terminal.
 std::string SignedQuestion(const Query& query, const Screen& screen);

@@ -101,8 +101,8 @@ std::string Screen::Indented(std::string_view text, size_t indent) const {
 }
 
 std::string Screen::Entry(std::string_view title, std::string_view text) const {
-  if (!terminal || IsBlank(text)) return Concat(title, text, "\n");
-  return Indented(text, title.size()).replace(0, title.size(), title);
+  std::string rows = Indented(text, title.size());
+  return rows.empty() ? Concat(title, "\n") : rows.replace(0, title.size(), title);
 }
 
 std::string Screen::Faint(const std::string& text) const {

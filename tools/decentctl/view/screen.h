@@ -8,7 +8,7 @@
 namespace decentd {
 
 struct Screen {
-  bool terminal = false;  // false: programs read the output, so its format is stable
+  bool terminal = false;  // decides about progress and questions, never about words
   size_t width = 0;       // 0: unknown
   bool color = false;
   size_t height = 0;  // 0: unknown
@@ -22,8 +22,8 @@ struct Screen {
   // first columns thus belong to decentctl, and the text cannot imitate its lines. A word that is
   // broken continues after "↪". For whole answers, see AnswerText.
   std::string Indented(std::string_view text, size_t indent = 2) const;
-  // A line of a report. On a terminal, a long text continues below its beginning.
-  // REQUIRES: the title is ASCII, and the text is a printable line.
+  // A line of a report. A long text, and each further line of it, continues below its beginning.
+  // REQUIRES: the title is ASCII.
   std::string Entry(std::string_view title, std::string_view text) const;
   // REQUIRES: the text is printable.
   std::string Faint(const std::string& text) const;

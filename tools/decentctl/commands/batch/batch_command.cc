@@ -91,8 +91,7 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
   }
   Texts warnings = writer.Warnings(options.decisions);
   warnings.insert(warnings.end(), prompt.warnings().begin(), prompt.warnings().end());
-  if (context.screen.terminal && rows.of_spreadsheet() && format->separator != 0 &&
-      !options.excel) {
+  if (rows.of_spreadsheet() && format->separator != 0 && !options.excel) {
     warnings.emplace_back("to open the result in Excel, add --excel, or use --out FILE.xlsx");
   }
   if (!warnings.empty()) context.Warn(ListOfFile(options.file, warnings));

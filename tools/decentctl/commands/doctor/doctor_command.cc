@@ -291,8 +291,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
     const absl::StatusOr<NodeConfig> config = LoadNode(files);
     if (!config.ok()) return FailOfNode(config.status(), context);
     const absl::StatusOr<Roster> roster = LoadRoster(config->roster);
-    const MemberNames names = arguments.json ? MemberNames()
-                                             : NamesOn(context.screen, roster.ok() ? &*roster : nullptr);
+    const MemberNames names = arguments.json ? MemberNames() : MemberNames(roster.ok() ? &*roster : nullptr);
     // The nodes of one machine share most findings, so each problem appears once.
     const auto report = [&](Findings findings, bool only_problems) {
       record(findings, config->name);

@@ -38,12 +38,7 @@ std::string Answer(const FaultyCount& count) {
   return shown->reason.empty() ? shown->answer : shown->reason;
 }
 
-std::string Slowest(const FaultyCount& count) {
-  const auto slowest = std::ranges::max_element(count.rounds, {}, &DrillRound::seconds);
-  return DurationText(absl::Seconds(slowest->seconds));
-}
-
-// The details that do not fit into a terminal's table. A round without attackers always shows its
+// The details that do not fit into the table. A round without attackers always shows its
 // winner, because no judge compares that winner with the lie.
 std::string Remarks(const Report& report, const FaultyCount& count) {
   const std::string with = absl::StrCat("- With ", FaultyInWords(report, count.set));
@@ -231,8 +226,6 @@ std::string RoundEndName(RoundEnd end) {
 
 std::string ToTable(const Report& report, const Invocation& invocation, const Screen& screen) {
   using Column = TextTable::Column;
-  const bool narrow = screen.terminal;
-  const auto prose = [&](const std::string& text) { return narrow ? screen.Indented(text, 0) : text; };
   std::string text;
   const std::string heading = absl::StrCat(
       "Attack ", std::string(WordsOf(report.attack).name), ": ",
@@ -241,18 +234,14 @@ std::string ToTable(const Report& report, const Invocation& invocation, const Sc
   const bool split = std::ranges::any_of(report.counts, [](const FaultyCount& count) {
     return Cell(count, RoundEnd::kSplit) != "-";
   });
-  std::vector<Column> columns = {{narrow ? "faulty" : "faulty nodes", TextTable::Align::kRight},
+  std::vector<Column> columns = {{"faulty", TextTable::Align::kRight},
                                  {"tolerated"},
                                  {"result"},
-                                 {narrow ? "honest won" : "honest answer won"},
-                                 {narrow ? "wrong won" : "wrong answer won"},
+                                 {"honest won"},
+                                 {"wrong won"},
                                  {"no decision"}};
   if (report.separate_roles) columns.front() = {"workers + evaluators", TextTable::Align::kRight};
   if (split) columns.push_back({"different decisions"});
-  if (!narrow) {
-    columns.insert(columns.end(), {{"detected"}, {"max. time", TextTable::Align::kRight},
-                                   {"winning answer, or reason for no decision"}});
-  }
   TextTable table(columns);
   for (const FaultyCount& count : report.counts) {
     const FaultySet& set = count.set;
@@ -265,9 +254,8 @@ std::string ToTable(const Report& report, const Invocation& invocation, const Sc
                                       Cell(count, RoundEnd::kFaultyWon),
                                       Cell(count, RoundEnd::kNoDecision)};
     if (split) cells.push_back(Cell(count, RoundEnd::kSplit));
-    cells.insert(cells.end(), {Detected(count), Slowest(count), Answer(count)});
     table.Add(cells);
-    if (narrow) text += Remarks(report, count);
+    text += Remarks(report, count);
   }
   if (!text.empty()) text += "\n";
   if (CopierWon(report)) {
@@ -283,7 +271,8 @@ std::string ToTable(const Report& report, const Invocation& invocation, const Sc
     text += "The rule unsafe_mean tolerates no faulty judge. Use members_first.\n";
   }
   if (!report.directory.empty()) absl::StrAppend(&text, "Files: ", report.directory, "\n");
-  return absl::StrCat(prose(heading), "\n", table.Folded(0, screen.width), "\n", prose(text));
+  return absl::StrCat(screen.Indented(heading, 0), "\n", table.Folded(0, screen.width), "\n",
+                      screen.Indented(text, 0));
 }
 
 std::string ToJson(const Report& report) {

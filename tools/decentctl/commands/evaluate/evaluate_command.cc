@@ -118,8 +118,7 @@ absl::Status PrintResults(const Context& context, const EvaluateOptions& options
   if (options.grader.empty()) results.labels = ResultsByLabel(options.form, results.rounds);
   Summarise(results);
   for (const WantedMember& member : council.admission.left_out) {
-    const bool is_for_person = context.screen.terminal && !options.json;
-    if (is_for_person && council.admission.lasting.HasDeclined({member})) continue;
+    if (!options.json && council.admission.lasting.HasDeclined({member})) continue;
     results.conclusions.push_back(
         {"left_out", member.name,
          Concat(PrintableLine(ListOfModels({member})), " is left out, because these questions ",

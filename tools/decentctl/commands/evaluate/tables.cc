@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_format.h"
 #include "node/text/text.h"
-#include "tools/decentctl/table/budget.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -66,7 +65,7 @@ Table LeaderTable(const Results& results) {
                          "The paper's baselines. Of N ranked answers, a two-thirds quorum accepts "
                          "number (N + 1) / 3, and a majority number (N + 1) / 2, rounded up.",
                          results.analysis.leaders);
-  table.brief = table.piped = results.roster.parameters().rule == Rule::kGeometricMedian;
+  table.brief = results.roster.parameters().rule == Rule::kGeometricMedian;
   return table;
 }
 
@@ -78,7 +77,6 @@ Table ConfidenceTable(const Results& results) {
               "all answers of the council",
               results.merge ? results.merge->right.merged.value : results.analysis.council.value};
   table.brief = true;
-  table.piped = false;
   for (const auto& [level, accuracy, share] : results.levels) {
     if (accuracy.questions == 0) continue;
     table.lines.push_back({{std::string(ConfidenceName(level)), ShareText(accuracy),
@@ -94,7 +92,6 @@ Table LabelTable(const std::vector<LabelResult>& labels) {
               "gives a label to its rows.",
               {"", "precision, %", "recall, %", "given", "expected"}};
   table.brief = true;
-  table.piped = false;
   for (const auto& [label, precision, recall] : labels) {
     table.lines.push_back({{label, ShareText(precision), ShareText(recall),
                             Concat(precision.questions), Concat(recall.questions)}});
@@ -196,12 +193,11 @@ std::vector<Table> TablesOf(const Results& results) {
 }
 
 std::string ResultsAsText(const Results& results, const Screen& screen, bool details) {
-  const bool brief = screen.terminal && !details;
-  const MemberNames names = NamesOn(screen, &results.roster);
-  std::string tables, appendix, findings = "\nFindings\n";
+  const bool brief = !details;
+  const MemberNames names(&results.roster);
+  std::string tables, findings = "\nFindings\n";
   for (Table& table : TablesOf(results)) {
-    const bool appended = !screen.terminal && !table.piped;
-    if ((brief && !table.brief) || (appended && !details)) continue;
+    if (brief && !table.brief) continue;
     if (brief) table.columns.resize(kBriefColumns);
     std::vector<TextTable::Column> columns;
     for (const std::string& title : table.columns) {
@@ -213,13 +209,11 @@ std::string ResultsAsText(const Results& results, const Screen& screen, bool det
       line.cells[0] = names.WithName(line.cells[0]);
       if (!brief || !line.cells[1].empty()) printed.Add(line.cells);
     }
-    Append(appended ? appendix : tables, "\n", table.title, "\n",
+    Append(tables, "\n", table.title, "\n",
            screen.Entry("  ", table.explanation), printed.Folded(2, screen.width));
   }
   for (const Conclusion& conclusion : results.conclusions)
-    findings += screen.Entry(screen.terminal ? "  - " : "  ", conclusion.TextWith(names));
-  if (!screen.terminal)
-    return Concat(Headline(results, BillInWords(results.spent)), "\n", tables, findings, appendix);
+    findings += screen.Entry("  - ", conclusion.TextWith(names));
   return Concat(findings, tables, "\n",
                 screen.Entry("", Headline(results, DescribeBill(results.spent))),
                 brief ? screen.Entry("",

@@ -18,8 +18,7 @@ struct Table {
   std::vector<Line> lines{};
   std::string mark_name{};  // of the chart's reference line; empty if the table has no chart
   double mark = 0;
-  bool brief = false;  // a terminal shows its first columns also without --details
-  bool piped = true;   // otherwise a pipe gets it only with --details, behind all other lines
+  bool brief = false;  // the report shows its first columns also without --details
 };
 
 std::string Headline(const Results& results, const std::string& spent);

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "node/council/roster_standing.h"
+#include "node/json/members.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
 #include "tools/decentctl/base/council_choice.h"
@@ -88,45 +89,35 @@ Json ClaimsAsJson(const RosterStanding& standing) {
   return claims;
 }
 
-std::string ReachForPerson(const NodeStatus& s) {
+std::string DescribeReach(const NodeStatus& s) {
   const int needed = s.n - s.f;
   return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable; a question needs ", needed,
-                      s.reachable < needed ? ", so questions wait" : "", "\n");
+                      s.reachable < needed ? ", so questions wait" : "", "\n  tolerates  ",
+                      FormatCount(s.f, "faulty node"), "; a proof needs ",
+                      FormatCount(s.quorum, "signature"), "\n");
 }
 
-std::string DescribeReach(const NodeStatus& s, const Screen& screen) {
-  if (screen.terminal) {
-    return absl::StrCat(ReachForPerson(s), "  tolerates  ", FormatCount(s.f, "faulty node"),
-                        "; a proof needs ", FormatCount(s.quorum, "signature"), "\n");
-  }
-  const int needed = s.n - s.f;
-  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum, ", up to ",
-                      s.f, " may be faulty",
-                      s.reachable < needed ? "; rounds wait for more nodes" : "",
-                      needed == s.quorum ? "" : absl::StrCat("; a round needs ", needed, " votes"),
-                      "\n");
-}
-
-std::string EvidenceForPerson(const NodeStatus& s) {
+std::string EvidenceInWords(const NodeStatus& s) {
   return FormatCount(s.evidence, "proof") + " that a member signed contradictory statements";
 }
 
 std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems,
-                          const MemberNames& names, const Invocation& invocation) {
+                          const MemberNames& names, const Context& context) {
+  const Screen& screen = context.screen;
   std::string text;
   for (const PeerInfo& peer : problems) {
-    absl::StrAppend(&text, "  link       ", names.WithName(peer.name), ": ",
-                    PrintableLine(StateOf(peer)), "\n");
+    text += screen.Entry("  link       ",
+                         Concat(names.WithName(peer.name), ": ", PrintableLine(StateOf(peer))));
   }
   for (const MemberPath& path : s.paths) {
     if (path.through.empty()) continue;
-    absl::StrAppend(&text, "  path       ", names.WithName(path.name), ": through ",
-                    names.List(path.through), "\n");
+    text += screen.Entry("  path       ",
+                         Concat(names.WithName(path.name), ": through ", names.List(path.through)));
   }
   for (const std::string& hub : s.hubs) {
-    absl::StrAppend(&text, "  warning    ", names.WithName(hub),
-                    " is the only connection between some members; see '",
-                    invocation.Advised("doctor"), "'\n");
+    text += screen.Entry("  warning    ",
+                         Concat(names.WithName(hub), " is the only connection between some members; ",
+                                "see '", context.invocation.Advised("doctor"), "'"));
   }
   return text;
 }
@@ -140,7 +131,7 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
                    DurationText(absl::Now() - absl::FromUnixMillis(s.started_unix_ms)), "\n");
   absl::StrAppend(&text, "  cluster    ", s.cluster_id.Hex(), ", epoch ", s.epoch, "\n");
   absl::StrAppend(&text, DescribeOtherRosters(s, invocation), "  council    ",
-                  DescribeReach(s, context.screen), DescribeLinks(s, problems, names, invocation));
+                  DescribeReach(s), DescribeLinks(s, problems, names, context));
   absl::StrAppend(&text, "  voting     ",
                   s.voting ? "yes" : absl::StrCat("no: ", PrintableLine(s.not_voting_because)),
                   "\n");
@@ -153,65 +144,138 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
   absl::StrAppend(&text, "  work       ", FormatCount(s.signatures_verified, "signature"),
                   " verified, ", FormatCount(s.synced_writes, "synced write"), ", ",
                   FormatBytes(s.bytes_written), " written\n");
-  absl::StrAppend(&text, "  evidence   ",
-                  context.screen.terminal ? EvidenceForPerson(s) : absl::StrCat(s.evidence),
+  absl::StrAppend(&text, "  evidence   ", EvidenceInWords(s),
                   s.evidence == 0 ? "" : "; see '" + invocation.Advised("evidence ls") + "'", "\n");
   const bool any_rounds = std::ranges::any_of(
       s.members, [](const MemberPace& m) { return m.missed_sheets.has_value(); });
   return any_rounds ? text + DescribePace(s.members, names) : text;
 }
 
-const char* StateOfModels(const MemberPace& member) {
-  if (!member.answer_error.empty() || !member.judge_error.empty()) return "failing";
-  return member.over_budget.empty() ? "up" : "no budget";
+// A member as the short report shows it.
+struct MemberRow {
+  std::string name;
+  const char* state = "up";
+  bool down = false, votes = true;
+  std::string time{}, link_error{};
+};
+
+// As the first of the nodes `all` sees the members. `links`: its LinkProblems.
+std::vector<MemberRow> RowsOfMembers(const std::vector<NodeStatus>& all,
+                                     const std::vector<PeerInfo>& links) {
+  const NodeStatus& s = all.front();
+  std::vector<MemberRow> rows;
+  for (const MemberPace& member : s.members) {
+    const auto own = std::ranges::find(all, member.name, &NodeStatus::name);
+    const auto link = std::ranges::find(links, member.name, &PeerInfo::name);
+    const auto path = std::ranges::find(s.paths, member.name, &MemberPath::name);
+    // A node still counts a member for some seconds after it has lost the link.
+    const bool is_lost = own == all.end() && link != links.end() && !link->linked &&
+                         (path == s.paths.end() || path->through.empty());
+    MemberRow row{.name = member.name, .time = member.answer_ms ? Seconds(member.answer_ms) : ""};
+    if (!member.not_voting_because.empty() || (own != all.end() && !own->voting)) {
+      row = {.name = member.name, .state = "not voting", .votes = false};
+    } else if (is_lost || IsOffline(s, member.name)) {
+      row = {.name = member.name, .state = "down", .down = true, .votes = false};
+      if (link != links.end()) row.link_error = PrintableLine(link->detail);
+    } else if (!member.answer_error.empty() || !member.judge_error.empty()) {
+      row.state = "failing";
+    } else if (!member.over_budget.empty()) {
+      row.state = "no budget";
+    }
+    rows.push_back(std::move(row));
+  }
+  return rows;
 }
 
-// The council as the node `s` sees it. `all`: the nodes that have replied.
-std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus>& all,
-                            const std::string& url, const Roster* roster) {
-  using Align = TextTable::Align;
-  if (roster != nullptr && roster->cluster_id() != s.cluster_id) roster = nullptr;
+// "3 of 4 nodes are up. One more failure stops it."
+std::string HealthInWords(const NodeStatus& s, const std::vector<MemberRow>& rows) {
+  const auto voting = static_cast<int>(std::ranges::count(rows, true, &MemberRow::votes));
+  const int up = rows.empty() ? s.reachable : std::min(s.reachable, voting), needed = s.n - s.f;
+  const std::string text =
+      Concat(up, " of ", FormatCount(s.n, "node"), up == 1 ? " is up." : " are up.");
+  if (up < needed) return Concat(text, " Questions wait until ", needed, " are up.");
+  if (up > needed) return text;
+  return text + (up < s.n ? " One more failure stops it." : " One failure stops it.");
+}
+
+// A row ends with the usual time of an answer, or with the error of its link. `roster` can be null.
+std::string DescribeMemberRows(const std::vector<MemberRow>& rows, const Roster* roster,
+                               const Screen& screen) {
   const MemberNames names(roster);
-  const auto served = std::ranges::find(s.rosters, s.cluster_id, &RosterStatus::cluster_id);
-  TextTable table({{"model"},
-                   {"node"},
-                   {"state"},
-                   {"answers in", Align::kRight},
-                   {"scores in", Align::kRight},
-                   {"missing", Align::kRight}});
-  for (const MemberPace& member : s.members) {
-    const auto index = roster != nullptr ? roster->FindName(member.name) : std::nullopt;
+  TextTable table({{""}, {""}, {""}, {""}});
+  for (const MemberRow& row : rows) {
+    const auto index = roster != nullptr ? roster->FindName(row.name) : std::nullopt;
     const bool witness = index && !roster->node(*index).worker && !roster->node(*index).evaluator;
-    const std::string model = witness ? "(witness)" : names.ModelOf(member.name);
-    const auto own = std::ranges::find(all, member.name, &NodeStatus::name);
-    const bool offline = served != s.rosters.end() && std::ranges::count(served->missing, member.name);
-    const bool silent = !member.not_voting_because.empty() || (own != all.end() && !own->voting);
-    table.Add({model.empty() ? "-" : model, member.name,
-               silent ? "not voting" : offline ? "unreachable" : StateOfModels(member),
-               Seconds(member.answer_ms), Seconds(member.sheet_ms),
-               Percent(std::max(member.missed_answers, member.missed_sheets))});
+    const std::string model = witness ? "(witness)" : names.ModelOf(row.name);
+    table.Add({row.name, model.empty() ? "-" : model, row.state, row.time});
   }
-  return absl::StrCat(table.ToString(2), "\nCouncil    ", ReachForPerson(s), "Rounds     ",
-                      s.rounds_open, " open, ", s.rounds_stored, " stored in ",
-                      FormatBytes(s.store_bytes), "\nDashboard  ", url, "/\n");
+  const std::string lines = table.ToString(2);
+  std::string_view rest = lines;
+  TakeLine(rest);  // the empty titles
+  std::string text;
+  for (const MemberRow& row : rows) {
+    const std::string_view cells = TakeLine(rest);
+    const std::string line = Concat(cells, row.link_error.empty() ? "" : "  ", row.link_error);
+    const bool fits = screen.width == 0 || DisplayWidth(line) < screen.width;
+    text += fits ? line + "\n" : Concat(cells, "\n", screen.Indented(row.link_error, 4));
+  }
+  return text;
+}
+
+// "$0.34 of $5.00". Empty if the client may not read the ledger, or if the models cost nothing.
+std::string DescribeToday(const CouncilClient& client, const std::string& node) {
+  const Json usage = client.GetUsage(0).value_or(Json());
+  const Json &spent = ValueAt(usage, {"today", "cost_usd"}),
+             &limit = ValueAt(usage, {"limits", "max_cost_usd_per_day"});
+  if (!spent.is_number() || (spent == 0 && !limit.is_number())) return "";
+  return Concat("Today      ", FormatUsd(spent.get<double>()),
+                limit.is_number() ? " of " + FormatUsd(limit.get<double>()) : ", without a limit",
+                ValueAt(usage, {"shared_ledger"}) == true ? "" : ", for the models of " + node, "\n");
 }
 
 // Only the lines of Describe that need attention.
 std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& problems,
-                             const MemberNames& names, const Invocation& invocation) {
+                             const MemberNames& names, const Context& context) {
+  const Invocation& invocation = context.invocation;
   std::string text =
-      DescribeOtherRosters(s, invocation) + DescribeLinks(s, problems, names, invocation);
+      DescribeOtherRosters(s, invocation) + DescribeLinks(s, problems, names, context);
   if (!s.voting) absl::StrAppend(&text, "  voting     no: ", PrintableLine(s.not_voting_because), "\n");
   if (s.evidence > 0) {
-    absl::StrAppend(&text, "  evidence   ", EvidenceForPerson(s), "; see '",
+    absl::StrAppend(&text, "  evidence   ", EvidenceInWords(s), "; see '",
                     invocation.Advised("evidence ls"), "'\n");
+  }
+  return text;
+}
+
+// What one node reports beside its status.
+struct NodeNotes {
+  std::vector<PeerInfo> links;  // its LinkProblems
+  std::string proposed;         // the lines about other rosters
+};
+
+// Nodes often report the same, so each text appears once. The row of a member that is down already
+// has its error.
+std::string DescribeNotes(const std::vector<NodeStatus>& reached, std::vector<NodeNotes> notes,
+                          const std::vector<MemberRow>& rows, const OnlineSetup& setup,
+                          const Context& context) {
+  std::string text;
+  std::set<std::string> noted;
+  for (size_t i = 0; i < reached.size(); ++i) {
+    for (const MemberRow& row : rows) {
+      std::erase_if(notes[i].links, [&](const auto& peer) { return row.down && peer.name == row.name; });
+    }
+    const MemberNames names(setup.TrustedFor(reached[i].cluster_id));
+    const std::string note =
+        DescribeProblems(reached[i], notes[i].links, names, context) + notes[i].proposed;
+    if (note.empty() || !noted.insert(note).second) continue;
+    Append(text, names.WithName(reached[i].name), " reports:\n", note);
   }
   return text;
 }
 
 // Each member's problems once, from the first node that knows them. `brief` lists the members with
 // one problem together, such as a spent budget that they share.
-void WarnOfMembers(const Context& context, const std::vector<NodeStatus>& reached,
+void ShowProblemsOfMembers(const Context& context, const std::vector<NodeStatus>& reached,
                    const OnlineSetup& setup, bool brief) {
   struct Shared {
     std::string problem, members;
@@ -219,7 +283,7 @@ void WarnOfMembers(const Context& context, const std::vector<NodeStatus>& reache
   std::vector<Shared> lines;
   std::set<std::string> named;
   for (const NodeStatus& s : reached) {
-    const MemberNames names = NamesOn(context.screen, setup.TrustedFor(s.cluster_id));
+    const MemberNames names(setup.TrustedFor(s.cluster_id));
     for (const MemberPace& member : s.members) {
       const std::vector<std::string> problems = ReportedProblems(member);
       if (problems.empty() || !named.insert(member.name).second) continue;
@@ -239,12 +303,7 @@ void WarnOfMembers(const Context& context, const std::vector<NodeStatus>& reache
     }
   }
   for (const auto& [problem, members] : lines) {
-    const std::string text = absl::StrCat(members, ": ", problem);
-    if (context.screen.terminal) {
-      context.out << context.screen.Entry("Problem    ", text);
-    } else {
-      context.Warn(text);  // programs read the lines of the output
-    }
+    context.out << context.screen.Entry("Problem    ", absl::StrCat(members, ": ", problem));
   }
 }
 
@@ -280,10 +339,10 @@ std::string FolderOfCouncil(const OnlineOptions& options) {
 }
 
 ExitCode Status(const Context& context, const StatusOptions& options, const OnlineSetup& setup) {
-  const bool one_table = context.screen.terminal && !options.details;
+  const bool one_table = !options.details;
   std::vector<NodeStatus> reached;
-  std::string first_url, notes;
-  std::set<std::string> noted;  // nodes often report the same
+  const CouncilClient* first = nullptr;  // of those that reply
+  std::vector<NodeNotes> reports;        // of each node in `reached`, for the short report
   Json nodes = Json::array();
   std::vector<std::pair<std::string, absl::Status>> failures;
   for (const auto& client : setup.clients) {
@@ -315,29 +374,32 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     nodes.back()["proposals"] = Json::array();
     for (const RosterProposal& one : proposals) nodes.back()["proposals"].push_back(ProposalWithEffects(one));
     if (options.json) continue;
-    if (reached.empty()) first_url = client->url();
+    if (reached.empty()) first = &*client;
     reached.push_back(*status);
     std::erase_if(proposals, [&](const RosterProposal& one) { return standing.Outdates(one); });
     const std::string proposed = DescribeStanding(standing, context) +
-                                 DescribeProposals(proposals, context.screen, context.invocation);
-    const MemberNames names = NamesOn(context.screen, setup.TrustedFor(status->cluster_id));
+                                 DescribeProposals(proposals, context.invocation);
+    const MemberNames names(setup.TrustedFor(status->cluster_id));
     if (!one_table) {
       context.out << Describe(*status, problems, client->url(), names, context) << proposed;
       continue;
     }
-    const std::string note =
-        DescribeProblems(*status, problems, names, context.invocation) + proposed;
-    if (note.empty() || !noted.insert(note).second) continue;
-    absl::StrAppend(&notes, names.WithName(status->name), " reports:\n", note);
+    reports.push_back({.links = problems, .proposed = proposed});
   }
-  if (one_table && !reached.empty()) {
-    context.out << DescribeInOneTable(reached.front(), reached, first_url,
-                                   setup.TrustedFor(reached.front().cluster_id))
-                << notes;
-  }
-  WarnOfMembers(context, reached, setup, /*brief=*/one_table);
-  if (context.screen.terminal) ShowOlderNodes(context, reached, setup);
   const std::string folder = FolderOfCouncil(options);
+  if (one_table && first != nullptr) {
+    const NodeStatus& s = reached.front();
+    const std::string council = folder.empty() ? "at " + first->url() : PrintableLine(folder);
+    const std::vector<MemberRow> rows = RowsOfMembers(reached, reports.front().links);
+    const Roster* roster = setup.TrustedFor(s.cluster_id);
+    if (roster != nullptr && roster->cluster_id() != s.cluster_id) roster = nullptr;
+    context.out << context.screen.Entry("", Concat("Council ", council, ": ", HealthInWords(s, rows)))
+                << DescribeMemberRows(rows, roster, context.screen)
+                << DescribeToday(*first, PrintableLine(s.name)) << "Dashboard  " << first->url()
+                << "/\n" << DescribeNotes(reached, reports, rows, setup, context);
+  }
+  ShowProblemsOfMembers(context, reached, setup, /*brief=*/one_table);
+  ShowOlderNodes(context, reached, setup);
   if (options.json) {
     Json json = {{"nodes", nodes}};
     if (!folder.empty()) json["folder"] = folder;
@@ -345,8 +407,8 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (!containers.empty()) json["containers"] = containers;
     context.out << DumpJson(json);
   } else {
-    if (!folder.empty() && !reached.empty()) {
-      context.out << (one_table ? "Folder     " : "  folder     ") << PrintableLine(folder) << "\n";
+    if (!one_table && !folder.empty() && !reached.empty()) {
+      context.out << "  folder     " << PrintableLine(folder) << "\n";
     }
     context.out << DescribeContainers(setup.trusted(), one_table ? "Container  " : "  container  ");
   }
@@ -354,10 +416,11 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     return FailOfCouncil(absl::Status(failures.front().second.code(), JoinReasons(failures)),
                          context);
   }
-  for (const auto& failure : failures) {
-    const std::string reason = JoinReasons({failure});
-    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason, context.invocation)
-                                               : reason);
+  if (!failures.empty()) {
+    const std::string reasons = JoinReasons(failures);
+    const bool has_stopped =
+        std::ranges::any_of(failures, [](const auto& one) { return IsUnreachable(one.second); });
+    context.Warn(has_stopped ? up::WithAdviceToStart(reasons, context.invocation) : reasons);
   }
   return ExitCode::kOk;
 }
@@ -398,11 +461,10 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
          FormatLocalTime(peer.last_seen_unix_ms)});
   }
   context.out << "Reported by " << peers->url << ":\n" << table.Folded(0, context.screen.width);
-  // The table shortens long causes. Programs read the lines of the output.
-  std::ostream& causes = context.screen.terminal ? context.out : context.err;
+  // The table shortens long causes.
   for (const PeerInfo& peer : peers->value) {
     if (peer.detail.empty()) continue;
-    causes << context.screen.Entry(PrintableLine(peer.name) + ": ", PrintableLine(StateOf(peer)));
+    context.out << context.screen.Entry(PrintableLine(peer.name) + ": ", PrintableLine(StateOf(peer)));
   }
   return ExitCode::kOk;
 }
@@ -412,7 +474,7 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
 void AddNodeCommands(CLI::App& app, Context& context) {
   const auto [status, of_status] = AddOnlineCommand<StatusOptions>(
       app, context, "status", "Show whether the nodes run, vote and reach a quorum", Status);
-  status->add_flag("--details", of_status->details, "Describe each node (default in a pipe)");
+  status->add_flag("--details", of_status->details, "Describe each node, with its roster and its work");
   AddJsonFlag(status, of_status->json);
   SetExamples(status, {"decentctl status", "decentctl status --node 127.0.0.1:8400 --json"});
   const auto [peers, of_peers] = AddOnlineCommand<OnlineOptions>(

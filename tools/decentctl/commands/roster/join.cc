@@ -200,7 +200,7 @@ class Joiner {
     approved->changes.clear();          // ShowBeforeUse has printed them
     approved->missing_members.clear();  // the new links are not up yet
     context_.err << "Approved this change:\n"
-                 << DescribeProposals({*approved}, Screen{}, context_.invocation);
+                 << DescribeProposals({*approved}, context_.invocation);
     return absl::OkStatus();
   }
 

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_replace.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
@@ -26,15 +25,6 @@
 
 namespace decentd {
 namespace {
-
-// A pipe keeps its words.
-std::string RosterOnScreen(const Roster& roster, const Context& context) {
-  if (!context.screen.terminal) return RosterInWords(roster);
-  return absl::StrReplaceAll(
-      RosterInWords(roster),
-      {{Concat("\nquorum ", roster.quorum(), "; "),
-        Concat("\na proof needs ", FormatCount(roster.quorum(), "signature"), " (the quorum); ")}});
-}
 
 struct RosterArguments {
   std::string file = "roster.yaml";
@@ -97,7 +87,7 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
                         Concat(MessageOf(written), "; to add nodes, use 'decentctl roster add'"));
   }
   if (!written.ok()) return context.Fail(written);
-  context.out << RosterOnScreen(*roster, context);
+  context.out << RosterInWords(*roster);
   context.err
       << NeededRelease(*roster) << "\nCreated " << arguments.file
       << ".\nNext: check its parameters, because a later change creates a new cluster. Then give "
@@ -182,7 +172,7 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context,
     written = CreateFile(arguments.out, RenderRoster(*after));
   }
   if (!written.ok()) return context.Fail(written);
-  context.out << RosterOnScreen(*after, context);
+  context.out << RosterInWords(*after);
   context.err << (upgrade ? NeededRelease(*after) : "") << kNextAfterChange;
   return ExitCode::kOk;
 }
@@ -258,7 +248,7 @@ ExitCode RunFromLine(const RosterArguments& arguments, const Context& context) {
   if (!roster.ok()) return context.Fail(roster.status());
   const absl::Status written = CreateFile(arguments.out, RenderRoster(*roster));
   if (!written.ok()) return context.Fail(written);
-  context.out << RosterOnScreen(*roster, context);
+  context.out << RosterInWords(*roster);
   context.err << "\nCreated " << arguments.out << ". Compare the cluster_id with the sender over a "
               << "channel that you both trust: " << roster->cluster_id().Hex() << "\n";
   return ExitCode::kOk;
@@ -267,7 +257,7 @@ ExitCode RunFromLine(const RosterArguments& arguments, const Context& context) {
 ExitCode RunShow(const RosterArguments& arguments, const Context& context) {
   const absl::StatusOr<Roster> roster = RosterToShow(arguments);
   if (!roster.ok()) return context.Fail(roster.status());
-  context.out << (arguments.json ? RosterInJson(*roster) : RosterOnScreen(*roster, context));
+  context.out << (arguments.json ? RosterInJson(*roster) : RosterInWords(*roster));
   return ExitCode::kOk;
 }
 

@@ -128,7 +128,7 @@ ExitCode RunStatus(const Context& context, const OnlineOptions& options, const O
   }
   context.out << "Reported by " << url << ":\n"
               << table.ToString()
-              << DescribeProposals(proposals, context.screen, context.invocation);
+              << DescribeProposals(proposals, context.invocation);
   return ExitCode::kOk;
 }
 

@@ -123,14 +123,6 @@ std::vector<std::string> EffectsOfProposal(const RosterProposal& proposal) {
   return {Concat("warning: cannot tell what it withstands: ", MessageOf(roster.status()))};
 }
 
-// A pipe keeps its lines, so its user reads the effects on standard error.
-void ShowEffects(const RosterProposal& proposal, const Context& context) {
-  std::ostream& stream = context.screen.terminal ? context.out : context.err;
-  for (const std::string& line : EffectsOfProposal(proposal)) {
-    stream << "  " << PrintableLine(line) << "\n";
-  }
-}
-
 // A member that does not vote, as after a lost database, can still approve.
 bool ReachesTooFewToApprove(const OperatorClient& node, const RosterProposal& proposal) {
   const absl::StatusOr<NodeStatus> status = node.GetStatus();
@@ -218,9 +210,9 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
     return ExitCode::kOk;
   }
   context.out << "Proposed the roster of epoch " << sent->epoch << ", which\n";
-  for (const std::string& change : sent->changes)
-    context.out << "  " << PrintableLine(change) << "\n";
-  ShowEffects(*sent, context);
+  for (const auto& lines : {sent->changes, EffectsOfProposal(*sent)}) {
+    for (const std::string& line : lines) context.out << "  " << PrintableLine(line) << "\n";
+  }
   const std::string approve = "roster approve " + sent->id;
   if (FlagOf(arguments).empty()) {
     context.out << "\nEach member runs this, and so do you:\n";
@@ -299,8 +291,7 @@ ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig& config
   } else if (approved->approvals_needed == 0) {
     context.out << "The node already uses this roster.\n";
   } else {
-    context.out << DescribeProposals({*approved}, context.screen, context.invocation);
-    if (!context.screen.terminal) ShowEffects(*approved, context);
+    context.out << DescribeProposals({*approved}, context.invocation);
   }
   if (!approved->removes_this_node && ReachesTooFewToApprove(node, *approved)) {
     context.Warn(Concat(
@@ -368,7 +359,7 @@ nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {
   return json;
 }
 
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals,
                               const Invocation& invocation) {
   std::string text;
   const auto line = [&](const auto&... parts) {
@@ -380,8 +371,8 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
                                 one.proposers.empty() ? "" : ", from ", Join(one.proposers, ", "))),
            "\n");
     for (const std::string& change : one.changes) line(change);
-    if (screen.terminal) std::ranges::for_each(EffectsOfProposal(one), line);
-    if (screen.terminal && one.proposers.empty()) {
+    std::ranges::for_each(EffectsOfProposal(one), line);
+    if (one.proposers.empty()) {
       line("no member proposes it: it was withdrawn, or it comes from 'decentctl join'");
     }
     line("approved by ", one.approvals.empty() ? "no member" : Join(one.approvals, ", "),
@@ -393,8 +384,7 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
       line("the others continue without this node; stop it when its links have ended");
     } else if (one.approved) {
       if (!one.removes_this_node && obstacle.empty()) {
-        line("the node switches when ",
-             screen.terminal ? "enough members serve" : "a quorum serves", " the new roster");
+        line("the node switches when enough members serve the new roster");
       }
     } else {
       line(has_quorum && obstacle.empty() ? "this node is left behind until you run: "

@@ -18,8 +18,8 @@ absl::StatusOr<RosterProposal> ApproveWhenFree(const OperatorClient& node,
                                                const std::string& id_or_line,
                                                const Context& context);
 
-// The lines of `decentctl status`. On a terminal, they include what each roster withstands.
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+// The lines of `decentctl status`, with what each roster withstands.
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals,
                               const Invocation& invocation);
 // The proposal of the API, with `withstands` and `warnings`.
 nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal);

@@ -21,7 +21,7 @@ struct ExplainOptions : OnlineOptions {
   bool details = false;
 };
 
-// `wanted`: a rank, a member or a model. A pipe receives the exact text, as with `ask --quiet`.
+// `wanted`: a rank, a member or a model. As with `ask`, standard output has only the answer.
 ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
                        const std::string& wanted) {
   if (report.proof.query.review || report.answers.empty()) {
@@ -42,21 +42,14 @@ ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
                                " answers; use a rank, or a name from: ", Join(known, ", ")));
   }
   const ReportedAnswer& one = *found.front();
-  if (context.screen.terminal) {
-    context.out << "The answer of " << names(one.name)
-                << (one.rank > 0 ? Concat(", rank ", one.rank, " of ", known.size())
-                                 : ", not judged")
-                << ":\n"
-                << AnswerAndCalls(*one.answer, context.screen);
-  } else {
-    const std::string text = TextWithCalls(*one.answer);
-    context.out << text << (text.ends_with('\n') ? "" : "\n");
-  }
+  context.err << "The answer of " << names(one.name)
+              << (one.rank > 0 ? Concat(", rank ", one.rank, " of ", known.size()) : ", not judged")
+              << ":\n";
+  context.out << AnswerAndCalls(*one.answer, context.screen);
   return ExitCodeOf(report.proof);
 }
 
-// A terminal keeps the end in view, so the decision comes last. The details of a failed round have
-// its causes.
+// A terminal keeps the end in view, so the decision comes last.
 std::string Explanation(const RoundReport& report, const Screen& screen, bool details,
                         const Invocation& invocation, const OnlineSetup& setup) {
   const std::string command = ExplainCommand(report, invocation);
@@ -64,14 +57,14 @@ std::string Explanation(const RoundReport& report, const Screen& screen, bool de
       report.winner ? DescribeReasons(report, screen, invocation, details ? "" : command)
                     : UnjudgedAnswers(report, screen);
   const std::string checked = IsCheck(report.proof.query) ? DescribeAnswers(report, screen) : "";
-  if (!screen.terminal) return Concat(checked, DescribeRound(report, screen), answers);
   std::string text =
       Concat(WarningAbove(report, screen), DescribeQuestion(report.proof.query, screen),
              DescribeKnownChecks(report, setup, screen), checked, answers);
   const std::string decision = DescribeDecision(report, screen);
-  if (details || !report.winner) return Concat(text, decision, "\n", DescribeRound(report, screen));
+  if (details) return Concat(text, decision, "\n", DescribeRound(report, screen));
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
-  Append(text, DescribeAssurance(report, screen), "Details    ", command, " --details\n");
+  if (report.winner) text += DescribeAssurance(report, screen);
+  Append(text, "Details    ", command, " --details\n");
   if (decision.empty()) return Concat(text, "\n", ReportFooter(report, screen));
   return Concat(text, WarningsOfRound(report, screen), "\n", decision);
 }
@@ -88,7 +81,7 @@ ExitCode Explain(const Context& context, const ExplainOptions& options, const On
     json["proof_from"] = std::get<Answered>(fetched).from;
     context.out << DumpJson(json);
   } else if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
-    context.out << *call;
+    context.out << *call << (options.details ? "\n" + DescribeRound(report, screen) : "");
   } else {
     context.out << Explanation(report, screen, options.details, context.invocation, setup);
   }

@@ -20,8 +20,8 @@
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/proof_view.h"
 #include "tools/decentctl/view/receipt_report.h"
-#include "tools/decentctl/view/short_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -111,27 +111,14 @@ LoadedProof Load(const Context& context, const ProofOptions& options) {
   });
 }
 
-bool WantsDetails(const Context& context, const ProofOptions& options) {
-  return options.details || options.explain || !context.screen.terminal;
-}
-
-// A valid proof of a failed round is a success. Only a terminal gets the closing line.
-template <class Checked>
-ExitCode Conclude(const Context& context, const ProofOptions& options, const Checked& proof,
-                  size_t signers) {
-  const Screen& screen = context.screen;
-  if (screen.terminal && !options.json) {
-    const std::string valid = Concat("Signatures do not make an answer true.\n"
-                                     "The proof is valid: enough nodes of your roster (", signers,
-                                     " of ", proof.roster.n(), ") signed this result.");
-    const std::string untrusted =
-        "The proof is not authenticated: it only matches the roster that it contains, and anyone "
-        "can create a roster. Set --roster to one that you trust.";
-    context.out << "\n"
-                << (proof.authenticated ? screen.Indented(valid, 0)
-                                        : screen.Striking(screen.Indented(untrusted, 0)));
-  }
-  return proof.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+// A valid proof of a failed round is a success. The error comes last, where a long text cannot
+// displace it.
+ExitCode Conclude(const Context& context, const ProofOptions& options, bool authenticated) {
+  if (authenticated) return ExitCode::kOk;
+  if (options.json) return ExitCode::kNotAuthenticated;
+  return context.Fail(ExitCode::kNotAuthenticated,
+                      "the proof only matches the roster that it contains\n"
+                      "  Anyone can create a roster. Set --roster to one that you trust");
 }
 
 ExitCode ShowReceipt(const Context& context, const ProofOptions& options,
@@ -141,9 +128,28 @@ ExitCode ShowReceipt(const Context& context, const ProofOptions& options,
     json.update(ReceiptAsJson(receipt));
     context.out << DumpJson(json);
   } else {
-    context.out << DescribeReceipt(receipt, context.screen, WantsDetails(context, options));
+    context.out << SignaturesInWords(receipt.signers.size(), receipt.roster, receipt.authenticated,
+                                     context.screen)
+                << DescribeReceipt(receipt, context.screen, options.details);
   }
-  return Conclude(context, options, receipt, receipt.signers.size());
+  return Conclude(context, options, receipt.authenticated);
+}
+
+std::string DescribeProof(const Context& context, const ProofOptions& options,
+                          const RoundReport& report) {
+  const Screen& screen = context.screen;
+  const CheckedBundle& bundle = report.proof;
+  const CheckedBundle& asked = bundle.query.parent && report.earlier ? *report.earlier : bundle;
+  std::string text =
+      Concat(SignaturesInWords(bundle.decisions.size(), bundle.roster, bundle.authenticated, screen),
+             SignedQuestion(asked.query, screen), DescribeSignedResult(report, screen));
+  if (options.details) {
+    Append(text, "\n", DescribeChecks(bundle.checks, screen), DescribeRound(report, screen));
+  }
+  if (!options.explain) return text;
+  if (!report.winner) return text + UnjudgedAnswers(report, screen);
+  return Concat(text, DescribeReasons(report, screen, context.invocation),
+                DescribeDecision(report, screen));
 }
 
 ExitCode NeedsBundle(const Context& context, const CheckedReceipt& receipt) {
@@ -170,29 +176,12 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
   }
   const RoundReport report = ReportOf(std::get<InquiryResult>(loaded));
   const CheckedBundle& bundle = report.proof;
-  const bool is_check = IsCheck(bundle.query);
-  if ((context.screen.terminal || is_check) && !options.json) {
-    const CheckedBundle& asked = bundle.query.parent && report.earlier ? *report.earlier : bundle;
-    context.out << SignedQuestion(asked.query, context.screen) << "\n";
-  }
   if (options.json) {
     Json json = {{"valid", true}};
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
-  } else if (!WantsDetails(context, options)) {
-    constexpr size_t kRowsBelow = 3;  // on the proof; the objections must stay in view with them
-    Screen screen = context.screen;
-    if (screen.height > kRowsBelow) screen.height -= kRowsBelow;
-    context.out << DescribeAnswers(report, screen) << "\n" << ReportFooter(report, screen);
   } else {
-    if (context.screen.terminal && !is_check) {
-      context.out << DescribeAnswers(report, context.screen) << "\n";
-    }
-    context.out << DescribeChecks(bundle.checks, context.screen) << DescribeRound(report, context.screen);
-    if (options.explain && report.winner) {
-      context.out << DescribeReasons(report, context.screen, context.invocation)
-                  << DescribeDecision(report, context.screen);
-    }
+    context.out << DescribeProof(context, options, report);
   }
   if (IsMergePass(bundle.query) && report.earlier == nullptr) {
     return context.Fail(
@@ -205,7 +194,7 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
                         "the second pass has the prompt of a later release, so its quotation of "
                         "the first round is not checked; upgrade decentctl");
   }
-  return Conclude(context, options, bundle, bundle.decisions.size());
+  return Conclude(context, options, bundle.authenticated);
 }
 
 ExitCode Replay(const Context& context, const ProofOptions& options) {
@@ -256,9 +245,9 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
     context.out << DumpJson(json);
     return code;
   }
-  const MemberNames names = NamesOn(context.screen, RoundReport(bundle));
+  const MemberNames names{RoundReport(bundle)};
   using Align = TextTable::Align;
-  TextTable table({{"node"},
+  TextTable table({{"answer of"},
                    {"rank", Align::kRight},
                    {"score", Align::kRight},
                    {"replayed rank", Align::kRight},
@@ -278,7 +267,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
               << ContestedInWords(other.contested, bundle.verdict.sheet_count,
                                   bundle.roster.panel_faulty(Phase::kSheet))
               << ".\n"
-              << "Proof      " << DescribeTrust(bundle) << "\n";
+              << context.screen.Entry("Proof      ", DescribeTrust(bundle));
   return code;
 }
 
@@ -321,7 +310,7 @@ void AddProofCommands(CLI::App& app, Context& context) {
         add("verify", "Verify the bundle or the receipt of a round offline", Verify);
     verify->add_option("--page", options->page,
                        "Create this file, a web page that verifies proofs offline");
-    verify->add_flag("--details", options->details, "Print each check and the full report, as in a pipe");
+    verify->add_flag("--details", options->details, "Also show each check, the hashes, and how the round ran");
     verify->add_flag("--explain", options->explain, "Also show the judges' reasons");
     verify->get_option("bundle")->excludes("--page")->description(
         "A bundle from 'rounds export' or 'ask --save', a receipt, a reply with a receipt, the id "

@@ -1,5 +1,7 @@
 #include "tools/decentctl/commands/rounds/recover_command.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <atomic>
 #include <functional>
@@ -98,7 +100,7 @@ absl::Status RecoverFromAll(const OperatorClient& node, std::vector<RecoverySour
   std::mutex of_screen;
   const auto show_progress = [&](const std::string& line) {
     const std::lock_guard lock(of_screen);
-    if (context.screen.terminal) context.err << line;
+    if (Screen::Of(STDERR_FILENO).terminal) context.err << line;
   };
   std::atomic<bool> failed = false;
   const auto read_list = [&](RecoverySource& source) {

@@ -22,8 +22,10 @@
 #include "tools/decentctl/commands/rounds/since_option.h"
 #include "tools/decentctl/hook/call_report.h"
 #include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/proof_view.h"
+#include "tools/decentctl/view/receipt_report.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -38,9 +40,10 @@ struct RoundsOptions : OnlineOptions {
   std::vector<std::string> search;
   std::string unfold;
   std::string id = kLastRound, out;
+  bool details = false;
 };
 
-std::string WinnerOf(const RoundSummary& round, const Roster* roster, const Screen& screen) {
+std::string WinnerOf(const RoundSummary& round, const Roster* roster) {
   if (round.ending == "check") return "(check)";
   if (round.winner && IsCandidate(*round.winner)) {
     return absl::StrCat("answer ", CandidatePosition(*round.winner) + 1);
@@ -48,16 +51,16 @@ std::string WinnerOf(const RoundSummary& round, const Roster* roster, const Scre
   if (!round.winner) return "-";
   // In another roster, the same index can have another model.
   const bool known = roster != nullptr && roster->cluster_id() == round.cluster_id;
-  return RoundProgress(roster, NamesOn(screen, known ? roster : nullptr)).NodeName(*round.winner);
+  return RoundProgress(roster, MemberNames(known ? roster : nullptr)).NodeName(*round.winner);
 }
 
 // In the words of `ask`.
-std::string ListedResultOf(const RoundSummary& round, const Roster* roster, const Screen& screen) {
+std::string ListedResultOf(const RoundSummary& round, const Roster* roster) {
   using enum Delivery::Ending;
   if (round.outcome == OutcomeName(Outcome::kCancelled)) return "(cancelled)";
   if (round.ending == "review") return "(review)";
   if (round.ending == EndingName(kWithheld)) return "(call withheld)";
-  if (round.winner || round.ending == "check") return WinnerOf(round, roster, screen);
+  if (round.winner || round.ending == "check") return WinnerOf(round, roster);
   if (round.ending == EndingName(kRefusal)) return "(declined)";
   if (!round.ending.empty() && round.ending != EndingName(kFailed)) return "(no answer)";
   return absl::StrCat("(", StateName(round.state), ")");
@@ -69,12 +72,6 @@ Json ToJson(const RoundSummary& round, const Roster* roster) {
   const bool has_winner = round.winner && round.ending != "check";
   json["winner"] = has_winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
   return json;
-}
-
-std::string DurationOf(const RoundSummary& round) {
-  // The round is open, or the node has missed its end.
-  if (round.finished_unix_ms <= round.started_unix_ms) return "-";
-  return DurationText(absl::Milliseconds(round.finished_unix_ms - round.started_unix_ms));
 }
 
 std::string QuestionOf(const RoundSummary& round) {
@@ -95,8 +92,7 @@ bool IsSharedCouncil(const OnlineSetup& setup) {
 template <class Cell>
 std::vector<Cell> ListedColumns(std::vector<Cell> cells, const Screen& screen,
                                 const std::optional<Cell>& asker) {
-  const size_t width = screen.MaxLineWidth() + 1;
-  cells.erase(cells.begin() + 2, cells.begin() + (width < 80 ? 5 : width < 100 ? 3 : 2));
+  if (screen.MaxLineWidth() + 1 < 80) cells.erase(cells.begin() + 2, cells.begin() + 4);
   if (asker) cells.insert(cells.end() - 1, *asker);
   return cells;
 }
@@ -106,11 +102,9 @@ std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const 
   std::optional<TextTable::Column> asker_column;
   if (shared) asker_column = {"asked by", TextTable::Align::kLeft, screen.MaxLineWidth() / 8};
   TextTable table(ListedColumns<TextTable::Column>(
-      {{"round"}, {"started"}, {"duration", TextTable::Align::kRight},
-       {"winner", TextTable::Align::kLeft, screen.MaxLineWidth() / 4}, {"confidence"},
+      {{"round"}, {"started"}, {"winner", TextTable::Align::kLeft, screen.MaxLineWidth() / 4}, {"confidence"},
        {"question", TextTable::Align::kLeft, 200}},
       screen, asker_column));
-  std::string hint;
   for (const RoundSummary& round : found.rounds) {
     const std::string level =
         round.ending == "check" ? OutcomeOfStoredCheck(round.id, setup) : round.confidence;
@@ -118,23 +112,20 @@ std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const 
         round.id.Hex().substr(0, 8),
         absl::FormatTime("%b %d %H:%M", absl::FromUnixMillis(round.started_unix_ms),
                          absl::LocalTimeZone()),
-        DurationOf(round),
-        ListedResultOf(round, setup.TrustedFor(round.cluster_id), screen),
+        ListedResultOf(round, setup.TrustedFor(round.cluster_id)),
         level.empty() ? "-" : level, QuestionOf(round)};
     if (const auto run = found.runs.find(round.id); run != found.runs.end() && run->second.rounds > 1) {
-      cells = {cells[0], cells[1], "", "", "",
+      cells = {cells[0], cells[1], "", "",
                Concat("[", run->second.kind, ": ", run->second.rounds, " rounds] ", round.question)};
-      if (hint.empty()) hint = Concat("To list a folded line, add: --unfold ", cells[0], "\n");
     }
     std::optional<std::string> asker;
     if (shared) asker = round.sponsor.empty() ? "-" : PrintableLine(round.sponsor);
     table.Add(ListedColumns(cells, screen, asker));
   }
-  return table.ToString(0, screen.width) + hint;
+  return table.ToString(0, screen.width);
 }
 
-absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const RoundsOptions& options,
-                                         bool for_people) {
+absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const RoundsOptions& options) {
   RoundFilter filter = options.filter;
   filter.search = Join(options.search, " ");
   if (!options.unfold.empty() && options.unfold != "all") {
@@ -145,13 +136,13 @@ absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const Rounds
     }
     filter.run = line->runs.begin()->second.id;
   }
-  filter.fold = for_people && options.unfold.empty();
+  filter.fold = !options.json && options.unfold.empty();
   return node.FindRounds(filter);
 }
 
 ExitCode List(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto reply = AskOneOf<FoundRounds>(setup, [&](const CouncilClient& client) {
-    return RoundsToList(client, options, context.screen.terminal && !options.json);
+    return RoundsToList(client, options);
   });
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   const FoundRounds& found = reply->value;
@@ -166,41 +157,30 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
     context.out << DumpJson(json);
     return ExitCode::kOk;
   }
-  if (context.screen.terminal) {
-    const size_t limit = options.filter.limit;
-    if (!found.rounds.empty()) {
-      context.out << ShortList(found, setup, context.screen);
-    } else if (options.search.empty() && options.filter.IsPlain()) {
-      context.out << "No rounds yet. To ask a question, run: "
-                  << context.invocation.Advised("ask \"...\"") << "\n";
-    } else {
-      context.out << "No stored round matches.\n";
-    }
-    if (found.rounds.size() == limit) context.out << "For older rounds, use --search or --limit.\n";
-    return ExitCode::kOk;
+  // Standard output has only the table.
+  if (!found.rounds.empty()) {
+    context.out << ShortList(found, setup, context.screen);
+  } else if (options.search.empty() && options.filter.IsPlain()) {
+    context.err << "No rounds yet. To ask a question, run: "
+                << context.invocation.Advised("ask \"...\"") << "\n";
+  } else {
+    context.err << "No stored round matches.\n";
   }
-  using Align = TextTable::Align;
-  TextTable table({{"round"},
-                   {"started"},
-                   {"state"},
-                   {"duration", Align::kRight},
-                   {"winner"},
-                   {"answers", Align::kRight},
-                   {"sheets", Align::kRight},
-                   {"question"}});
   for (const RoundSummary& round : found.rounds) {
-    table.Add({round.id.Hex().substr(0, 12), FormatLocalTime(round.started_unix_ms),
-               StateName(round.state), DurationOf(round),
-               WinnerOf(round, setup.TrustedFor(round.cluster_id), context.screen),
-               absl::StrCat(round.answers), absl::StrCat(round.sheets), QuestionOf(round)});
+    const auto run = found.runs.find(round.id);
+    if (run == found.runs.end() || run->second.rounds < 2) continue;
+    context.err << "To list a folded line, add: --unfold " << round.id.Hex().substr(0, 8) << "\n";
+    break;
   }
-  context.out << table.ToString();
+  if (found.rounds.size() == options.filter.limit) {
+    context.err << "For older rounds, use --search or --limit.\n";
+  }
   return ExitCode::kOk;
 }
 
 // The proof does not show the asking member, so this is the word of the first reachable node.
 std::string AskerLine(const RoundId& round, const OnlineSetup& setup, const Screen& screen) {
-  if (!screen.terminal || !IsSharedCouncil(setup)) return "";
+  if (!IsSharedCouncil(setup)) return "";
   const auto summary = AskOneOf<RoundSummary>(
       setup, [&](const CouncilClient& client) { return client.GetRound(round); });
   if (!summary.ok() || summary->value.sponsor.empty()) return "";
@@ -220,7 +200,7 @@ ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
   } else if (round.state == RoundState::kUndecided) {
     context.out
         << "State      abandoned without a decision (reported by one node, without a proof)\n"
-        << "Round      " << round.id.Hex() << "\n";
+        << "Round      " << round.id.Hex().substr(0, 8) << "\n";
   } else {
     context.out << "Question   " << PrintableLine(round.question) << "\n"
                 << "State      " << StateName(round.state) << " since "
@@ -230,7 +210,7 @@ ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
       context.out << "Waits for  " << PrintableLine(round.waiting_for) << "\n";
     }
     context.out << "Proof      none yet (reported by one node)\n"
-                << "Round      " << round.id.Hex() << "\n";
+                << "Round      " << round.id.Hex().substr(0, 8) << "\n";
   }
   return UnfinishedCode(round);
 }
@@ -299,22 +279,16 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
     return ExitCodeOf(report.proof);
   }
   const Screen& screen = context.screen;
-  const Query& query = report.proof.query;
-  const bool is_check = IsCheck(query);
-  for (const ChatMessage& message : screen.terminal || is_check ? AskedMessages(query) : query.messages) {
-    context.out << PrintableLine(message.role)
-                << (screen.terminal ? ":\n" + AnswerText(ContentOf(message), screen) + "\n"
-                                    : ": " + PrintableText(ContentOf(message)) + "\n\n");
-  }
-  if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
-    context.out << *call << AskerLine(report.proof.round, setup, screen);
-    return ExitCodeOf(report.proof);
-  }
-  if (const std::string answers = DescribeAnswers(report, screen); !answers.empty()) {
-    context.out << (screen.terminal && report.winner && !is_check ? "answer:\n" : "") << answers << "\n";
-  }
-  context.out << DescribeRound(report, screen) << AskerLine(report.proof.round, setup, screen);
-  return ExitCodeOf(report.proof);
+  const CheckedBundle& proof = report.proof;
+  const CheckedBundle& asked = proof.query.parent && report.earlier ? *report.earlier : proof;
+  const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen);
+  context.out << SignaturesInWords(proof.decisions.size(), proof.roster, proof.authenticated, screen)
+              << SignedQuestion(asked.query, screen)
+              << (call ? *call : DescribeSignedResult(report, screen))
+              << AskerLine(proof.round, setup, screen);
+  if (!report.winner) context.out << UnjudgedAnswers(report, screen);
+  if (options.details) context.out << "\n" << DescribeRound(report, screen);
+  return ExitCodeOf(proof);
 }
 
 // The first round of a second pass. Without it, a verifier cannot check the query.
@@ -333,7 +307,7 @@ std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBu
 ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = Fetch(context, options, setup, /*show=*/false);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const auto& [bundle, from] = std::get<FetchedBundle>(fetched);
+  const CheckedBundle& bundle = std::get<FetchedBundle>(fetched).bundle;
   const std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
   const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
   const std::string file =
@@ -341,9 +315,8 @@ ExitCode Export(const Context& context, const RoundsOptions& options, const Onli
   absl::Status saved = CheckOutputFile(file);
   if (saved.ok()) saved = ReplaceFile(file, bytes);
   if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
-  context.out << "Saved the proof of round " << bundle.round.Hex() << " from " << from << " to "
-              << file << " (" << FormatBytes(bytes.size()) << ")\n"
-              << DescribeTrust(bundle) << "\n";
+  context.out << "Saved the proof of round " << bundle.round.Hex().substr(0, 8) << " to " << file
+              << " (" << FormatBytes(bytes.size()) << "), " << DescribeTrust(bundle) << "\n";
   return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
 }
 
@@ -400,6 +373,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
   {
     const auto [show, options] = add("show", "Show a round and verify its proof", Show);
     show->add_option("id", options->id, kIdHelp);
+    show->add_flag("--details", options->details, "Also show the hashes, and how the round ran");
     AddJsonFlag(show, options->json);
     SetExamples(show, {"decentctl rounds show", "decentctl rounds show 1f3a9c --json"});
   }

@@ -67,8 +67,7 @@ std::string Text(const Json& reply, const std::string& by_model, const Screen& s
       "Calls of ", shared ? "your nodes'" : "this node's", " models since ",
       absl::FormatTime("%Y-%m-%d", absl::FromUnixMillis(since), absl::UTCTimeZone()), " (UTC):");
   const Json &members = ItemsAt(reply, {"members"}), &keys = ItemsAt(reply, {"keys"});
-  const char* asker = screen.terminal ? "asked through node" : "asking member";
-  text += members.empty() ? " none\n" : "\n" + Table(members, asker, width);
+  text += members.empty() ? " none\n" : "\n" + Table(members, "asked through node", width);
   text += by_model;
   if (!keys.empty()) {
     Append(text, "\nCalls of all members for your clients:\n", Table(keys, "API key", width));
@@ -92,7 +91,7 @@ std::string Text(const Json& reply, const std::string& by_model, const Screen& s
 // Nodes that share a ledger have one owner, who pays all their models. The ledger names no models,
 // and a member's model can change, so the stored rounds provide them.
 std::string ByModel(const Json& usage, const OnlineSetup& setup, const Screen& screen) {
-  if (!screen.terminal || ValueAt(usage, {"shared_ledger"}) != true) return "";
+  if (ValueAt(usage, {"shared_ledger"}) != true) return "";
   const auto since = static_cast<int64_t>(CountAt(usage, {"since_unix_ms"}).value_or(0));
   const auto members =
       AskOneOf<Json>(setup, [&](const CouncilClient& client) { return client.GetMembers(since); });

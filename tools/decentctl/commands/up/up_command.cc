@@ -1,5 +1,6 @@
 // decentctl up and down: a council of daemons on this machine.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -196,12 +197,29 @@ class Starter {
 
   // Without a list, the variable can be meant for the council's clients, such as
   // OPENAI_API_KEY=none.
-  void WarnOfUnusedKey(size_t node, const NodeConfig& config) const {
-    if (!processes_.HasOtherKeys(node, config)) return;
-    context_.Warn(Concat(config.name,
+  void WarnOfUnusedKeys(const Plan& plan) const {
+    std::vector<std::string> names;
+    for (size_t i = 0; i < plan.nodes.size(); ++i) {
+      const NodeConfig& config = plan.nodes[i].config;
+      if (!NeedsStart(plan, i) && processes_.HasOtherKeys(i, config)) names.push_back(config.name);
+    }
+    if (names.empty()) return;
+    context_.Warn(Concat(Join(names, ", "), names.size() > 1 ? ": each" : "",
                          " keeps its API key, which differs from your variable or stored key; to "
                          "replace it, repeat the list of models, or first run ",
                          Down()));
+  }
+
+  void WarnOfPrices(const Plan& plan) const {
+    std::map<std::string, std::vector<std::string>> members;  // by warning
+    for (const PlannedNode& node : plan.nodes) {
+      for (const std::string& warning : PriceWarnings(node.config)) {
+        members[warning].push_back(node.config.name);
+      }
+    }
+    for (const auto& [warning, names] : members) {
+      context_.Warn(Concat(Join(names, ", "), ": ", warning));
+    }
   }
 
   void WarnOfUnusedVariables(const Plan& plan) const {
@@ -229,21 +247,17 @@ class Starter {
   // Does not change the council. The checks that cost no money come first.
   absl::Status Check(const Plan& plan) const {
     absl::Status status = CheckReceivers(plan);
+    WarnOfPrices(plan);
     std::vector<NodeConfig> starting, changed, unchanged;
     for (size_t i = 0; i < plan.nodes.size(); ++i) {
       const PlannedNode& node = plan.nodes[i];
-      for (const std::string& warning : PriceWarnings(node.config)) {
-        context_.Warn(Concat(node.config.name, ": ", warning));
-      }
-      if (!NeedsStart(plan, i)) {
-        WarnOfUnusedKey(i, node.config);
-        continue;
-      }
+      if (!NeedsStart(plan, i)) continue;
       starting.push_back(node.config);
       if (arguments_.no_test || UsesLocalModel(node.config, site_)) continue;
       const bool other_keys = processes_.Node(i).Pid() && processes_.HasOtherKeys(i, node.config);
       (node.new_model || node.new_key || other_keys ? changed : unchanged).push_back(node.config);
     }
+    WarnOfUnusedKeys(plan);
     WarnOfUnusedVariables(plan);
     if (status.ok()) status = CheckModelKeys(starting);
     if (status.ok()) status = CheckAutostart(plan);
@@ -280,9 +294,8 @@ class Starter {
       const auto worker = std::ranges::find_if(plan.roster.nodes(), &RosterNode::worker);
       context_.out << "The council is running.\n\n"
                    << DescribeCouncil(plan, context_.screen) << Concat("Base URL    ", url, "/v1\n")
-                   << Concat("Dashboard   ", url, "/\n") << DescribeBudget(plan)
+                   << Concat("Chat        ", url, "/\n") << DescribeBudget(plan)
                    << Concat("Files       ", PrintableText(processes_.folder.string()), "\n")
-                   << Concat("Chat        ", url, "/\n")
                    << Concat("Ask         decentctl ask", config, " \"Why is the sky blue?\"\n")
                    << Concat("One model   decentctl ask", config, " -m ", worker->name,
                              " \"Why?\"\n")

@@ -208,7 +208,7 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
               << (codex ? "Codex SKIPS the hook until you trust it: start Codex, and enter /hooks."
                         : "Restart Claude Code, and enter /hooks to see the hook.")
               << "\n";
-  if (context.screen.terminal && !options.judge_models.empty()) {
+  if (!options.judge_models.empty()) {
     context.out << context.screen.Entry(
                        "Judges  ",
                        Join(options.judge_models, ", ") +

@@ -1,0 +1,66 @@
+#include "tools/decentctl/view/proof_view.h"
+
+#include <vector>
+
+#include "node/core/second_pass.h"
+#include "node/report/choice_report.h"
+#include "node/report/merge_report.h"
+#include "node/text/text.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/receipt_report.h"
+#include "tools/decentctl/view/short_report.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+// "grok-4.7, low confidence, 2 objections"
+std::string WinnerInBrief(const RoundReport& report) {
+  const ReportedConfidence& confidence = report.confidence;
+  std::vector<std::string> parts = {MemberNames(report)(report.winner->name)};
+  if (confidence.level) parts.push_back(Concat(ConfidenceName(*confidence.level), " confidence"));
+  if (confidence.level == ConfidenceLevel::kRejected) parts.back() = "rejected by the judges";
+  if (!confidence.level && !report.judged()) parts.emplace_back("not judged");
+  if (!confidence.objections.empty()) {
+    parts.push_back(FormatCount(confidence.objections.size(), "objection"));
+  }
+  return Join(parts, ", ");
+}
+
+}  // namespace
+
+std::string SignaturesInWords(size_t signers, const Roster& roster, bool authenticated,
+                              const Screen& screen) {
+  const std::string nodes = Concat(signers, " of ", FormatCount(roster.n(), "node"));
+  if (authenticated) return screen.Entry("Valid: ", nodes + " of your council signed this.");
+  const std::string words = screen.Entry("", Concat("NOT AUTHENTICATED: ", nodes,
+                                                    " of an unknown council signed this."));
+  return screen.Striking(std::string(Trim(words))) + "\n";
+}
+
+std::string DescribeSignedResult(const RoundReport& report, const Screen& screen) {
+  const CheckedBundle& proof = report.proof;
+  const Answer& reply = report.delivery.reply;
+  const bool has_winner = report.winner != nullptr && !proof.query.review && !IsCheck(proof.query) &&
+                          report.delivery.ending != Delivery::Ending::kWithheld;
+  std::string text;
+  if (has_winner) {
+    text = SignedLines("Answer", reply.text, reply.tool_calls, screen);
+    // The level belongs to the first winner, and must not stand beside a new answer's author.
+    if (!KeepsFirstWinner(proof.reply)) text += screen.Entry("Winner     ", WinnerInBrief(report));
+  } else {
+    text = screen.Entry("Outcome    ", OutcomeInWords(report));
+  }
+  if (report.winner == nullptr) text += SignedLines("Reply", reply.text, {}, screen);
+  if (report.winner != nullptr) text += DescribeAssurance(report, screen);
+  text += DescribeVeto(report, screen);
+  if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
+  if (proof.query.members.size() > 1) {
+    text += screen.Entry("Members    ", ChoiceInWords(proof.roster, proof.query));
+  }
+  return text + WarningsOfRound(report, screen);
+}
+
+}  // namespace decentd
