@@ -41,7 +41,6 @@ services:
       # If one of these is empty, the value of .env applies.
       OUTER_DECENTD_BUDGET: ${DECENTD_BUDGET:-}
       OUTER_DECENTD_RULE: ${DECENTD_RULE:-}
-      OUTER_DECENTD_ROSTER_VERSION: ${DECENTD_ROSTER_VERSION:-}
       # Setup only warns of these.
       OUTER_DECENTD_EVALUATORS: ${DECENTD_EVALUATORS:-}
       OUTER_COUNCIL_API_KEY: ${COUNCIL_API_KEY:-}

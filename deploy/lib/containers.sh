@@ -197,7 +197,7 @@ set_up_council() {
       *_API_KEY | DECENTD_API_KEY_* | *_BASE_URL | *_API_BASE | OLLAMA_HOST | ANTHROPIC_WORKSPACE_ID)
         run+=(--env "$name")
         ;;
-      DECENTD_MODELS | DECENTD_BUDGET | DECENTD_RULE | DECENTD_ROSTER_VERSION | DECENTD_EVALUATORS)
+      DECENTD_MODELS | DECENTD_BUDGET | DECENTD_RULE | DECENTD_EVALUATORS)
         [[ -z ${!name} ]] || say "warning: this command ignores the variable $name; see its options in --help" >&2
         ;;
     esac

@@ -90,9 +90,6 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   ApplyChoice(context.roster, ReadChoice(body["members"]), request);
   if (context.member_limit) request.Limit(*context.member_limit);
   if (!body["merge_from"]) AskLoneMemberAsSolo(context.roster, request);
-  if (request.policy == kGuardedModelName && !context.roster.Allows(Feature::kGuard)) {
-    model.Unsupported(NeedsNewerRoster(Feature::kGuard));
-  }
   request.model = Utf8Prefix(model ? model.Text() : council, limits::kMaxModelNameBytes);
   // Clients can have fields of their own with these names, so other types are ignored.
   request.with_progress = body["progress"].Flag(context.progress || SplitSuffixes(name).progress);
@@ -102,13 +99,13 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   request.with_notes = SplitSuffixes(name).notes && !request.with_receipt;
   request.on_withheld = ReadOnWithheld(body["on_withheld"]);
   request.min_confidence = ReadMinConfidence(body);
-  request.wait_for_all = ReadSwitch(body["wait_for_all"], Feature::kWaitForAll, context.roster);
+  request.wait_for_all = body["wait_for_all"].Flag();
   request.cost_limits = {ReadCostLimit(body["max_total_tokens"]),
                          ReadCostLimit(body["max_cost_usd"])};
   request.sampling.temperature = body["temperature"].Number(2);
   request.sampling.top_p = body["top_p"].Number(1);
   if (request.sampling.top_p == 0) request.sampling.top_p = kSmallestTopP;
-  request.sampling.reasoning_effort = ReadThinking(body, context.roster);
+  request.sampling.reasoning_effort = ReadThinking(body);
   return request;
 }
 
@@ -129,12 +126,7 @@ std::vector<std::string> ReadStopStrings(const Param& stop) {
   return stop.Strings();
 }
 
-bool ReadSwitch(const Param& flag, Feature feature, const Roster& roster) {
-  return (flag.Peek() == false || roster.Allows(feature)) && flag.Flag();
-}
-
-std::string ReadCacheKey(const Param& key, const Roster& roster) {
-  if (!roster.Allows(Feature::kCacheHints)) return "";
+std::string ReadCacheKey(const Param& key) {
   return key.Text().size() <= kMaxCacheKeyBytes ? key.Text() : Sha256(key.Text()).Hex();
 }
 

@@ -19,9 +19,8 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
 std::optional<uint32_t> ReadTokenLimit(const Param& limit);
 std::vector<std::string> ReadStopStrings(const Param& stop);
 
-// Hints never make a request fail. If the roster cannot carry them, they are empty and ignored.
-bool ReadSwitch(const Param& flag, Feature feature, const Roster& roster);
-std::string ReadCacheKey(const Param& key, const Roster& roster);
+// A long key becomes its digest, because a hint never makes a request fail.
+std::string ReadCacheKey(const Param& key);
 
 // The text of JSON that each answering node parses again. `source`: its place in the request.
 std::string SchemaText(const Json& schema, const Param& source);

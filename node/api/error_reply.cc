@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/asking/old_roster.h"
 
 namespace decentd {
 namespace {
@@ -69,6 +70,9 @@ ApiError TooManyWait() {
 
 ApiError FromStatus(const absl::Status& status) {
   ApiError error{.message = std::string(status.message())};
+  if (IsRosterTooOld(status)) {
+    return {.status = 409, .message = error.message, .code = kRosterTooOld, .final = true};
+  }
   switch (status.code()) {
     case absl::StatusCode::kInvalidArgument:
       break;

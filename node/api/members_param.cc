@@ -21,8 +21,6 @@ const char* CodeOfChoiceError(absl::StatusCode code) {
       return "members_not_allowed";
     case absl::StatusCode::kUnavailable:
       return "member_unavailable";
-    case absl::StatusCode::kUnimplemented:
-      return "unsupported_parameter";
     default:
       return "invalid_members";
   }

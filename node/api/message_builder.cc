@@ -34,9 +34,7 @@ std::string BytesOfBase64(std::string_view base64) {
 }
 
 // Providers choose how long they keep a cache, so other members of the hint stay ignored.
-bool IsCacheMark(const Param& hint, const Roster& roster) {
-  return roster.Allows(Feature::kCacheHints) && !hint["type"].Or(hint["mode"]).Text().empty();
-}
+bool IsCacheMark(const Param& hint) { return !hint["type"].Or(hint["mode"]).Text().empty(); }
 
 // Some models accept only one system message, and most need the results directly behind the calls.
 bool Continues(const ChatMessage& last, const ChatMessage& next) {
@@ -64,7 +62,6 @@ MessageDraft::MessageDraft(std::string role, bool is_new, const RequestContext& 
     : message{std::move(role), ""},
       builder_(builder),
       is_new_(is_new && message.role != "tool" && !context.only_counts),
-      roster_(&context.roster),
       read_pdf_(context.read_pdf) {}
 
 void MessageDraft::AddText(std::string_view text) {
@@ -111,9 +108,7 @@ void MessageDraft::AddFile(const Param& part, std::string_view name, std::string
 }
 
 void MessageDraft::AddPictureBytes(const Param& part, std::string bytes) {
-  if (!roster_->Allows(Feature::kPictures)) {
-    LeaveOut(part, NeedsNewerRoster(Feature::kPictures));
-  } else if (message.role != "user" && message.role != "tool") {
+  if (message.role != "user" && message.role != "tool") {
     LeaveOut(part, "send pictures in messages of the user or in results of tools");
   } else if (PictureType(bytes).empty()) {
     LeaveOut(part, "send PNG, JPEG, GIF or WebP in base64, because the node fetches no URL");
@@ -132,7 +127,7 @@ void MessageDraft::LeaveOut(const Param& part, std::string_view advice) {
 }
 
 void MessageDraft::MarkForCache(const Param& hint) {
-  if (IsCacheMark(hint, *roster_)) message.cache_mark = true;
+  if (IsCacheMark(hint)) message.cache_mark = true;
 }
 
 void MessageDraft::EndPart() {
@@ -229,7 +224,7 @@ void MessageBuilder::EndWithQuestion(const char* to_continue, const Param& cache
   // Instructions alone are a question too.
   if (messages_.back().role == "system") messages_.back().role = "user";
   if (messages_.back().role == "assistant") Add({"user", to_continue});
-  messages_.back().cache_mark |= IsCacheMark(cache_hint, context_.roster);
+  messages_.back().cache_mark |= IsCacheMark(cache_hint);
 }
 
 void MessageBuilder::CountBytes(size_t bytes) {

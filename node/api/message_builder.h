@@ -54,7 +54,6 @@ class MessageDraft {
 
   MessageBuilder* builder_;
   bool is_new_;
-  const Roster* roster_;
   PdfReader read_pdf_;
 };
 

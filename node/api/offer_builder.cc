@@ -36,8 +36,7 @@ void OfferBuilder::ReadSchema(const Param& source, const Param& schema, const Pa
   if (schema && !schema.Peek().is_object())
     source.Refuse("must have a JSON schema as its parameters");
   if (schema) tool.parameters = SchemaText(schema.Use(), source);
-  tool.strict =
-      roster_ == nullptr ? strict.Flag() : ReadSwitch(strict, Feature::kStrictTools, *roster_);
+  tool.strict = strict.Flag();
 }
 
 void OfferBuilder::Add(const Param& source, Tool tool, bool replaces) {
@@ -51,7 +50,6 @@ void OfferBuilder::Add(const Param& source, Tool tool, bool replaces) {
   if (places_.size() > limits::kMaxTools) {
     source.Refuse(Concat("exceeds the limit of ", limits::kMaxTools, " tools"));
   }
-  if (roster_ != nullptr && !roster_->Allows(Feature::kStrictTools)) tool.strict = false;
   (is_new ? offer_.tools.emplace_back() : offer_.tools[place->second]) = std::move(tool);
 }
 

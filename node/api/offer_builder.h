@@ -9,7 +9,6 @@
 
 #include "node/api/json_request.h"
 #include "node/core/message.h"
-#include "node/core/roster.h"
 
 namespace decentd {
 
@@ -21,9 +20,6 @@ struct ToolChoice {
 
 class OfferBuilder {
  public:
-  // `roster`: null if the caller fits the offer to a roster later.
-  explicit OfferBuilder(const Roster* roster) : roster_(roster) {}
-
   // Sets the tool's schema, if it is present, and `strict`. `source`: the place of the tool.
   void ReadSchema(const Param& source, const Param& schema, const Param& strict, Tool& tool) const;
 
@@ -38,7 +34,6 @@ class OfferBuilder {
   ToolOffer Finish(const Param& body, const ToolChoice& choice);
 
  private:
-  const Roster* roster_;
   ToolOffer offer_;
   std::map<std::string, size_t> places_;  // in offer_.tools
   std::vector<Param> ignored_;

@@ -28,15 +28,15 @@ const char* EffortOfBudget(double tokens) {
 
 }  // namespace
 
-void ReadEffort(const Param& level, const Roster& roster, std::string& effort) {
-  if (!level.Peek().is_string() || !roster.Allows(Feature::kReasoningEffort)) return;
+void ReadEffort(const Param& level, std::string& effort) {
+  if (!level.Peek().is_string()) return;
   std::string word = LowerCase(level.Peek().get_ref<const std::string&>());
   if (std::ranges::count(kReasoningEfforts, word) == 0) return;
   level.Use();
   effort = std::move(word);
 }
 
-std::string ReadThinking(const Param& body, const Roster& roster) {
+std::string ReadThinking(const Param& body) {
   const Param reasoning = body["reasoning"];             // OpenAI, OpenRouter
   const Param thinking = body["thinking"];               // Anthropic, DeepSeek
   const Param templated = body["chat_template_kwargs"];  // vLLM, SGLang, llama.cpp
@@ -53,12 +53,8 @@ std::string ReadThinking(const Param& body, const Roster& roster) {
                           google["thinking_level"],        body["think"]};
   const Param budgets[] = {thinking["budget_tokens"], reasoning["max_tokens"],
                            google["thinking_budget"], body["thinking_budget"]};
-  const bool allowed = roster.Allows(Feature::kReasoningEffort);
   // An unknown type stands for the whole object.
-  if (!allowed || (thinking["type"] && EffortOfSwitch(thinking["type"].Peek()).empty())) {
-    thinking.Ignore();
-  }
-  if (!allowed) return "";
+  if (thinking["type"] && EffortOfSwitch(thinking["type"].Peek()).empty()) thinking.Ignore();
   std::string switched, effort;
   for (const Param& one : switches) {
     std::string state = EffortOfSwitch(one.Peek());
@@ -68,7 +64,7 @@ std::string ReadThinking(const Param& body, const Roster& roster) {
     switched = std::move(state);
   }
   for (const Param& level : levels) {
-    ReadEffort(level, roster, effort);
+    ReadEffort(level, effort);
     if (!effort.empty()) return effort;
   }
   for (const Param& budget : budgets) {

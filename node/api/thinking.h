@@ -5,15 +5,14 @@
 #include <string>
 
 #include "node/api/json_request.h"
-#include "node/core/roster.h"
 
 namespace decentd {
 
 // One of kReasoningEfforts, or empty. A switch that is off decides first, then a level, then a
 // budget of tokens, then a switch that is on.
-std::string ReadThinking(const Param& body, const Roster& roster);
+std::string ReadThinking(const Param& body);
 
-// Replaces `effort` if `level` is one of kReasoningEfforts, and the roster can carry it.
-void ReadEffort(const Param& level, const Roster& roster, std::string& effort);
+// Replaces `effort` if `level` is one of kReasoningEfforts.
+void ReadEffort(const Param& level, std::string& effort);
 
 }  // namespace decentd

@@ -55,15 +55,11 @@ absl::StatusOr<NodeIndex> FindKeptMember(const Roster& roster, const WantedMembe
 }
 
 absl::Status CheckLoneWorker(const Roster& roster, const Query& query) {
-  const auto needs_judge = [&](const std::string& why) {
-    return ErrorWithMembers(absl::StatusCode::kInvalidArgument,
-                            "the choice needs a member that judges, because " + why, roster);
-  };
-  if (!roster.Allows(Feature::kLoneWorker)) {
-    return needs_judge(NeedsNewerRoster(Feature::kLoneWorker));
-  }
   if (!query.offer.tools.empty() && query.offer.use != ToolUse::kNone) {
-    return needs_judge("the request offers tools, and a judge must read each call");
+    return ErrorWithMembers(absl::StatusCode::kInvalidArgument,
+                            "the choice needs a member that judges, because the request offers "
+                            "tools, and a judge must read each call",
+                            roster);
   }
   return absl::OkStatus();
 }
@@ -134,9 +130,6 @@ MemberList KeptChoice(const Roster& roster, const Query& query) {
 }
 
 absl::StatusOr<MemberList> ResolveMembers(const Roster& roster, const MemberList& wanted) {
-  if (!roster.Allows(Feature::kChosenMembers)) {
-    return absl::UnimplementedError(NeedsNewerRoster(Feature::kChosenMembers));
-  }
   std::map<std::string, std::string> models;
   for (const WantedMember& one : wanted) {
     const absl::StatusOr<NodeIndex> member =
@@ -156,9 +149,6 @@ std::vector<std::string> NamesIn(const MemberList& members) {
 }
 
 absl::Status CheckChoice(const Roster& roster, const Query& query) {
-  if (IsSolo(query) && !roster.Allows(Feature::kLoneMember)) {
-    return absl::UnimplementedError(NeedsNewerRoster(Feature::kLoneMember));
-  }
   if (IsSolo(query) && query.members.size() != 1) {
     return ErrorWithMembers(
         absl::StatusCode::kInvalidArgument,

@@ -45,16 +45,14 @@ std::string ModelNameOf(uint32_t committee) {
 std::vector<std::string> ModelNames(const Roster& roster) {
   std::vector<std::string> names{kModelName};
   for (const Policy* policy : kPolicies) {
-    if (policy == &kSolo) continue;  // needs a member
-    if (!policy->needs || roster.Allows(*policy->needs)) names.emplace_back(policy->name);
+    if (policy != &kSolo) names.emplace_back(policy->name);  // a solo needs a member
   }
   names.push_back(Concat(kModelName, "-notes"));
   for (uint32_t size = LargestCommittee(roster); size > 0; --size) {
     names.push_back(ModelNameOf(size));
   }
-  if (!roster.Allows(Feature::kLoneMember)) return names;
   for (const RosterNode& node : roster.nodes()) {
-    if (!node.worker || !(node.evaluator || roster.Allows(Feature::kLoneWorker))) continue;
+    if (!node.worker) continue;
     names.push_back(Concat(kSoloModelName, ":", ModelThatSelects(roster, node).value_or(node.name)));
   }
   return names;

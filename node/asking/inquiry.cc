@@ -207,8 +207,8 @@ std::optional<Step> Inquiry::Next(SharedProof proof) {
 }
 
 bool Inquiry::MayRepeatCall(const CheckedBundle& last) const {
-  return !rejected_ && !first_.one_round && last.roster.Allows(Feature::kMembersFirst) &&
-         !last.query.parent && JudgesRejectCall(last) && !HasGuardedCall(last);
+  return !rejected_ && !first_.one_round && !last.query.parent && JudgesRejectCall(last) &&
+         !HasGuardedCall(last);
 }
 
 // If the last step has no answer, an earlier one is better than none. A call needs the agreement

@@ -7,9 +7,7 @@
 namespace decentd {
 
 void AskLoneMemberAsSolo(const Roster& roster, NewQuery& query) {
-  if (!query.limit() || !query.choice().list().empty() || !roster.Allows(Feature::kLoneMember)) {
-    return;
-  }
+  if (!query.limit() || !query.choice().list().empty()) return;
   const MemberList everybody = AudienceOf(roster, {}).members;
   if (everybody.size() == 1 || MembersAmong(everybody, *query.limit()).size() != 1) return;
   const std::string& policy = query.policy;

@@ -161,18 +161,12 @@ absl::Status NewQuery::Address(const Roster* roster) {
   const absl::StatusOr<MemberList> asked = MembersToAsk(*roster);
   if (!asked.ok()) return asked.status();
   const MemberList left_out = MembersOutside(Everybody(*roster), *asked);
-  const bool can_choose = roster->Allows(Feature::kChosenMembers);
-  if (!left_out.empty() && !can_choose) {
-    return absl::FailedPreconditionError(
-        Concat("this conversation must leave out ", ListOfModels(left_out), ", but ",
-               NeedsNewerRoster(Feature::kChosenMembers), " or 'decentctl up --upgrade'"));
-  }
   Require(left_out.empty() || !asked->empty(), "an empty list would ask all members");
   members = NamesIn(*asked);
   std::ranges::sort(members);
   // The proof keeps a user's list, so that later members of the council are not offered.
   const bool keeps_list = choice_.is_absent() && receivers_ && receivers_->chosen;
-  const bool is_list = can_choose && (keeps_list || !choice_.list().empty());
+  const bool is_list = keeps_list || !choice_.list().empty();
   const bool needs_all = !IsSolo(*this) && absl::IsPermissionDenied(CheckChoice(*roster, *this));
   if (left_out.empty() && (!is_list || needs_all)) members.clear();
   if (policy == kCheckModelName && receivers_) {

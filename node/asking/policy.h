@@ -2,7 +2,6 @@
 // define it in a file of policies/, and list it in council_models.cc.
 #pragma once
 
-#include <optional>
 #include <span>
 #include <string_view>
 
@@ -18,7 +17,6 @@ struct Policy {
   // Returns whether another round follows these. `step` repeats the first one without its messages,
   // and changes only if the result is true. `request` lacks its messages too.
   bool (*next)(std::span<const SharedProof> rounds, const InquiryRequest& request, Step& step);
-  std::optional<Feature> needs{};  // older rosters do not list the policy
 };
 
 inline bool AskOnlyOnce(std::span<const SharedProof>, const InquiryRequest&, Step&) {

@@ -26,7 +26,7 @@ std::string WhyNoRevision(const CheckedBundle& round) {
   if (round.query.committee != 0) {
     return "a random committee answered it, and a second pass would ask other members";
   }
-  return round.roster.Allows(Feature::kSecondPass) ? "" : NeedsNewerRoster(Feature::kSecondPass);
+  return "";
 }
 
 }  // namespace

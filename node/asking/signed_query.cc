@@ -10,6 +10,7 @@
 #include "node/asking/approval_code.h"
 #include "node/asking/choice.h"
 #include "node/asking/council_models.h"
+#include "node/asking/old_roster.h"
 #include "node/asking/picture_readers.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
@@ -53,20 +54,16 @@ absl::StatusOr<Envelope> SignNewQuery(NewQuery question, const Signer& client,
                                       const Digest& cluster_id,
                                       std::chrono::milliseconds timeout, const Roster* roster,
                                       const NodeSet& unreachable, UtcOffset utc_offset) {
+  if (roster != nullptr) {
+    if (absl::Status recent = CheckRosterVersion(roster->parameters().version); !recent.ok()) {
+      return recent;
+    }
+  }
   if (absl::Status allowed = question.Address(roster); !allowed.ok()) return allowed;
   Query query = std::move(question);
-  // The client must not pay for a first round if no second one can follow.
-  if (roster != nullptr && query.policy == kMergeModelName &&
-      !roster->Allows(Feature::kSecondPass)) {
-    return absl::InvalidArgumentError(NeedsNewerRoster(Feature::kSecondPass));
-  }
   if (query.policy == kCheckModelName && !IsCheck(query)) {
     return absl::InvalidArgumentError(absl::StrCat(
         kCheckModelName, " checks an earlier answer, and answers no question; use 'decentctl check'"));
-  }
-  const uint32_t instruction_bytes = query.instruction_bytes;
-  if (const auto needed = roster != nullptr ? FitToRoster(query, *roster) : std::nullopt) {
-    return absl::InvalidArgumentError(NeedsNewerRoster(*needed));
   }
   if (roster != nullptr) {
     const absl::Status valid = CheckChoice(*roster, query);
@@ -85,9 +82,7 @@ absl::StatusOr<Envelope> SignNewQuery(NewQuery question, const Signer& client,
   }
   RemoveApprovalCodes(query);
   query.client_key = client.public_key();
-  query.nonce = query.instruction_bytes != instruction_bytes
-                    ? NonceWithInstructions(query, instruction_bytes)
-                    : MarksToKeep(query);
+  query.nonce = MarksToKeep(query);
   const size_t kept = query.nonce.size();
   query.nonce.resize(limits::kNonceBytes);
   if (getentropy(query.nonce.data() + kept, query.nonce.size() - kept) != 0) {

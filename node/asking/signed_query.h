@@ -20,7 +20,7 @@ namespace decentd {
 // key, a random nonce and an expiry, and signs it for the cluster.
 // `timeout`: how long the client waits; after that, no node starts the round. `roster`: if known, the
 // expiry respects its longest lifetime. OUT_OF_RANGE if the query is too long, INVALID_ARGUMENT if
-// nodes would reject one of its values. Hints that the roster does not allow are removed.
+// nodes would reject one of its values. An older roster gives the error of CheckRosterVersion.
 // The nonce selects a committee. If possible, it has none of the `unreachable` members, for whom the
 // round would wait. With `utc_offset`, the nonce also states the user's day.
 absl::StatusOr<Envelope> SignNewQuery(NewQuery question, const Signer& client,

@@ -82,17 +82,11 @@ CallsOfRound ReadCalls(const CouncilClients& nodes, const RoundId& round, bool h
 }  // namespace
 
 absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Signer* key,
-                                         const Roster* trusted, const RoundId& round) {
+                                         const RoundId& round) {
   using Reply = absl::StatusOr<RoundSummary>;
   const auto cancel = [&](const CouncilClient& node) -> Reply {
     Reply known = node.GetRound(round);
     if (!known.ok()) return known;
-    // The nodes of such a roster can lack the route.
-    if (trusted != nullptr && trusted->cluster_id() == known->cluster_id &&
-        !trusted->Allows(Feature::kCancellation)) {
-      if (known->state != RoundSummary::State::kRunning) return known;
-      return absl::FailedPreconditionError(NeedsNewerRoster(Feature::kCancellation));
-    }
     return node.Cancel(
         round, key != nullptr ? SignCancellation(*key, known->cluster_id, round).signature : "");
   };

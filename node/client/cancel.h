@@ -9,9 +9,9 @@
 namespace decentd {
 
 // Returns the round as one node sees it afterwards. Without `cancelled`, it had already ended.
-// `key`: null if a node has signed the query. `trusted` can be null too.
+// `key`: null if a node has signed the query.
 absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Signer* key,
-                                         const Roster* trusted, const RoundId& round);
+                                         const RoundId& round);
 
 // Whether a node reports the round's cancellation. This needs no proof.
 bool IsRoundCancelled(const CouncilClients& nodes, const RoundId& round);

@@ -9,9 +9,9 @@
 namespace decentd {
 namespace {
 
-// Both lists call `visit(feature, field...)`, for constant and for mutable messages.
-template <class AnyQuery, class Visit>
-void VisitQuery(AnyQuery& query, Visit& visit) {
+// Both lists call `visit(feature, field...)`. A payload can be constant or mutable.
+template <class Visit>
+void VisitQuery(const Query& query, Visit& visit) {
   visit(Feature::kWaitForAll, query.wait_for_all);
   visit(Feature::kJudgesOptional, query.judges_optional);
   visit(Feature::kQueryOrigin, query.policy, query.instruction_bytes);
@@ -76,13 +76,11 @@ bool IsSet(const Field& field) {
 struct Fitter {
   const Roster& roster;
   bool fits = true;
-  std::optional<Feature> needed{};
 
   template <class... Fields>
   void operator()(Feature feature, Fields&... fields) {
     if (roster.Allows(feature) || !(IsSet(fields) || ...)) return;
     fits = false;
-    if (RowOf(feature).if_missing == IfMissing::kReject) needed = feature;
     if constexpr (!(std::is_const_v<Fields> || ...)) ((fields = Fields{}), ...);
   }
 };
@@ -113,12 +111,6 @@ bool FitsRoster(const Payload& payload, const Roster& roster) {
   Fitter fitter{roster};
   VisitPayload(payload, fitter);
   return fitter.fits;
-}
-
-std::optional<Feature> FitToRoster(Query& query, const Roster& roster) {
-  Fitter fitter{roster};
-  VisitQuery(query, fitter);
-  return fitter.needed;
 }
 
 Payload FittedToRoster(Payload payload, const Roster& roster) {

@@ -1,8 +1,6 @@
 // The fields of messages that need a feature of the roster. Pure, thread-safe.
 #pragma once
 
-#include <optional>
-
 #include "node/core/message.h"
 #include "node/core/roster.h"
 
@@ -12,9 +10,7 @@ namespace decentd {
 bool FitsRoster(const Query& query, const Roster& roster);
 bool FitsRoster(const Payload& payload, const Roster& roster);
 
-// Clears the fields that the roster does not allow. Returns a feature that must not be dropped, if
-// the query needs one that the roster lacks.
-std::optional<Feature> FitToRoster(Query& query, const Roster& roster);
+// Clears the fields that the roster does not allow.
 Payload FittedToRoster(Payload payload, const Roster& roster);
 
 }  // namespace decentd

@@ -105,6 +105,20 @@ bool NextMajority(const Roster& present, const std::vector<RosterNode>& nodes,
   return is_chosen ? majority : DefaultMajority(nodes, parameters);
 }
 
+Roster Upgraded(const Roster& roster, int version) {
+  RosterParameters parameters = roster.parameters();
+  Upgrade(parameters, version);
+  parameters.majority |= DefaultMajority(roster.nodes(), parameters);
+  return {roster.epoch(), roster.nodes(), std::move(parameters)};
+}
+
+absl::Status CheckKeepsVersion(const Roster& present, const Roster& next) {
+  const int before = present.parameters().version, after = next.parameters().version;
+  if (after >= before) return absl::OkStatus();
+  return absl::FailedPreconditionError(Concat("the new roster would lower the version from ",
+                                              before, " to ", after, "; give it version ", before));
+}
+
 absl::StatusOr<Roster> FoundRoster(std::vector<RosterNode> cards, uint32_t epoch) {
   std::ranges::stable_sort(cards, {}, &RosterNode::name);
   std::vector<RosterNode> nodes;

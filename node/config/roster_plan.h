@@ -19,6 +19,13 @@ bool DefaultMajority(const std::vector<RosterNode>& nodes, const RosterParameter
 bool NextMajority(const Roster& present, const std::vector<RosterNode>& nodes,
                   const RosterParameters& parameters);
 
+// The same members and epoch under a later or equal version. A rule that was the default follows
+// the default, and the option `majority` is set if a new council has it.
+Roster Upgraded(const Roster& roster, int version = kNewestRosterVersion);
+
+// FAILED_PRECONDITION if `next` has a lower version than `present`.
+absl::Status CheckKeepsVersion(const Roster& present, const Roster& next);
+
 // The result is independent of the order of the cards and of repeated cards. INVALID_ARGUMENT for
 // two different cards of one member, and the errors of MakeRoster.
 absl::StatusOr<Roster> FoundRoster(std::vector<RosterNode> cards, uint32_t epoch = 1);

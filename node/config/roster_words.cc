@@ -110,6 +110,7 @@ std::vector<std::string> RosterWarnings(const Roster& roster) {
 std::string RosterInWords(const Roster& roster) {
   std::string text = Concat(
       "cluster id   ", roster.cluster_id().Hex(), "\nepoch        ", roster.epoch(),
+      "\nversion      ", roster.parameters().version,
       "\nrule         ", RuleName(roster.parameters().rule), "\n\n", Count(roster.n(), "node"),
       ": the council tolerates ", Faulty(roster.f()), "\na proof needs ",
       Count(roster.quorum(), "signature"), " (the quorum); rounds need ", Count(roster.n() - roster.f(), "connected node"), "\n",
@@ -142,6 +143,7 @@ std::string RosterInJson(const Roster& roster) {
   }
   const nlohmann::json json = {{"cluster_id", roster.cluster_id().Hex()},
                                {"epoch", roster.epoch()},
+                               {"version", roster.parameters().version},
                                {"n", roster.n()},
                                {"f", roster.f()},
                                {"quorum", roster.quorum()},

@@ -1,6 +1,7 @@
 // The features of each version of the roster (SPEC.md, section 1). A node rejects messages
 // with fields that it does not know, so the roster decides when the members may use a new one. Code
-// asks for a feature with Roster::Allows, and never compares versions.
+// that runs or verifies a round asks for a feature with Roster::Allows. Code that only prepares a
+// new question relies on each feature up to kMinRosterVersionToAsk.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +13,9 @@
 namespace decentd {
 
 inline constexpr int kNewestRosterVersion = 8;
+// Councils with an older roster start no round. The release that adds a version keeps this number,
+// because a council can upgrade its roster only after all its nodes.
+inline constexpr int kMinRosterVersionToAsk = 8;
 
 enum class Feature : uint8_t {
   kGuardedDuels,
@@ -52,54 +56,50 @@ enum class Feature : uint8_t {
   kLoneWorker,
 };
 
-// The treatment of a question or a roster that uses a feature which its version lacks.
-enum class IfMissing : uint8_t { kDrop, kReject };
-
 struct FeatureRow {
   Feature feature;
   int since;
-  IfMissing if_missing;
   std::string_view name;
 };
 
 // In the order of the enum.
 inline constexpr FeatureRow kFeatures[] = {
-    {Feature::kGuardedDuels, 3, IfMissing::kReject, "guarded_duels"},
-    {Feature::kMinCallScore, 3, IfMissing::kReject, "min_call_score"},
-    {Feature::kMajority, 3, IfMissing::kReject, "majority"},
-    {Feature::kWitnesses, 3, IfMissing::kReject, "a witness"},
-    {Feature::kUnicodeLabels, 3, IfMissing::kReject, "an owner or a family outside ASCII"},
-    {Feature::kLargeQueries, 3, IfMissing::kReject, "a large question"},
-    {Feature::kPictures, 3, IfMissing::kReject, "a picture"},
-    {Feature::kWaitForAll, 3, IfMissing::kReject, "waiting for all members"},
-    {Feature::kJudgesOptional, 3, IfMissing::kDrop, "a round without judges"},
-    {Feature::kToolPolicy, 3, IfMissing::kDrop, "a tool's requirement in the proof"},
-    {Feature::kOtherTools, 3, IfMissing::kDrop, "a tool that only judges see"},
-    {Feature::kCacheHints, 3, IfMissing::kDrop, "a hint for caches"},
-    {Feature::kReasoningEffort, 3, IfMissing::kDrop, "reasoning_effort"},
-    {Feature::kSheetNotes, 3, IfMissing::kDrop, "a judge's reason"},
-    {Feature::kUsageDetails, 3, IfMissing::kDrop, "a count of cached or discarded tokens"},
-    {Feature::kStrictTools, 4, IfMissing::kDrop, "a strict tool"},
-    {Feature::kMessagePhases, 4, IfMissing::kDrop, "the phase of a message"},
-    {Feature::kQueryOrigin, 4, IfMissing::kDrop, "the name of a policy"},
-    {Feature::kClaims, 4, IfMissing::kDrop, "a judge's claim and overall score"},
-    {Feature::kAbstainCause, 4, IfMissing::kDrop, "the cause of an abstention"},
-    {Feature::kMembersFirst, 4, IfMissing::kReject, "members_first"},
-    {Feature::kSignedReply, 4, IfMissing::kDrop, "a signed reply"},
-    {Feature::kGuard, 4, IfMissing::kReject, "the guard"},
-    {Feature::kSecondPass, 4, IfMissing::kReject, "a second pass"},
-    {Feature::kAuthorsFinishReason, 5, IfMissing::kDrop, "the finish reason of a text's authors"},
-    {Feature::kMergePromptVersion, 5, IfMissing::kDrop, "the version of the merge's prompt"},
-    {Feature::kChosenMembers, 5, IfMissing::kReject, "a choice of members"},
-    {Feature::kReview, 6, IfMissing::kReject, "a review"},
-    {Feature::kCancellation, 6, IfMissing::kReject, "a cancellation"},
-    {Feature::kLoneMember, 6, IfMissing::kDrop, "one chosen member without its judge"},
-    {Feature::kFinalResult, 7, IfMissing::kDrop, "a final result"},
-    {Feature::kRareHeartbeats, 7, IfMissing::kDrop, "a longer interval of heartbeats"},
-    {Feature::kRuleOnlyRanks, 8, IfMissing::kDrop, "the judges' results under each rule"},
-    {Feature::kBoundsOfRoles, 8, IfMissing::kDrop, "a bound of faults for each role"},
-    {Feature::kSameResultStays, 8, IfMissing::kDrop, "no outvoting within a result"},
-    {Feature::kLoneWorker, 8, IfMissing::kReject, "a solo of a member that does not judge"},
+    {Feature::kGuardedDuels, 3, "guarded_duels"},
+    {Feature::kMinCallScore, 3, "min_call_score"},
+    {Feature::kMajority, 3, "majority"},
+    {Feature::kWitnesses, 3, "a witness"},
+    {Feature::kUnicodeLabels, 3, "an owner or a family outside ASCII"},
+    {Feature::kLargeQueries, 3, "a large question"},
+    {Feature::kPictures, 3, "a picture"},
+    {Feature::kWaitForAll, 3, "waiting for all members"},
+    {Feature::kJudgesOptional, 3, "a round without judges"},
+    {Feature::kToolPolicy, 3, "a tool's requirement in the proof"},
+    {Feature::kOtherTools, 3, "a tool that only judges see"},
+    {Feature::kCacheHints, 3, "a hint for caches"},
+    {Feature::kReasoningEffort, 3, "reasoning_effort"},
+    {Feature::kSheetNotes, 3, "a judge's reason"},
+    {Feature::kUsageDetails, 3, "a count of cached or discarded tokens"},
+    {Feature::kStrictTools, 4, "a strict tool"},
+    {Feature::kMessagePhases, 4, "the phase of a message"},
+    {Feature::kQueryOrigin, 4, "the name of a policy"},
+    {Feature::kClaims, 4, "a judge's claim and overall score"},
+    {Feature::kAbstainCause, 4, "the cause of an abstention"},
+    {Feature::kMembersFirst, 4, "members_first"},
+    {Feature::kSignedReply, 4, "a signed reply"},
+    {Feature::kGuard, 4, "the guard"},
+    {Feature::kSecondPass, 4, "a second pass"},
+    {Feature::kAuthorsFinishReason, 5, "the finish reason of a text's authors"},
+    {Feature::kMergePromptVersion, 5, "the version of the merge's prompt"},
+    {Feature::kChosenMembers, 5, "a choice of members"},
+    {Feature::kReview, 6, "a review"},
+    {Feature::kCancellation, 6, "a cancellation"},
+    {Feature::kLoneMember, 6, "one chosen member without its judge"},
+    {Feature::kFinalResult, 7, "a final result"},
+    {Feature::kRareHeartbeats, 7, "a longer interval of heartbeats"},
+    {Feature::kRuleOnlyRanks, 8, "the judges' results under each rule"},
+    {Feature::kBoundsOfRoles, 8, "a bound of faults for each role"},
+    {Feature::kSameResultStays, 8, "no outvoting within a result"},
+    {Feature::kLoneWorker, 8, "a solo of a member that does not judge"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {
@@ -116,7 +116,7 @@ static_assert([] {
 // The error for a roster that lacks the feature.
 inline std::string NeedsNewerRoster(Feature feature) {
   return std::string(RowOf(feature).name) + " needs a roster of version " +
-         std::to_string(RowOf(feature).since) + "; see 'decentctl roster upgrade'";
+         std::to_string(RowOf(feature).since);
 }
 
 }  // namespace decentd

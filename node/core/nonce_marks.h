@@ -79,14 +79,6 @@ inline std::string MarksToKeep(const Query& query) {
   return NonceWithMinimum(DemandOf(query)) + std::string(MarkOfCheckMembers(query));
 }
 
-inline std::string NonceWithInstructions(const Query& query, uint32_t bytes) {
-  ByteWriter nonce;
-  const bool takes_each_winner = DemandOf(query) == ConfidenceLevel::kRejected;
-  nonce.Raw(takes_each_winner ? kInstructionsMark : kInstructionsAndVetoMark);
-  nonce.U32(bytes);
-  return nonce.bytes();
-}
-
 inline uint32_t InstructionBytes(const Query& query) {
   ByteReader nonce(query.nonce);
   if (query.instruction_bytes != 0) return query.instruction_bytes;

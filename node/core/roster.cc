@@ -185,8 +185,7 @@ void RaiseVersion(const std::vector<RosterNode>& nodes, RosterParameters& p) {
 RosterParameters NewRosterParameters(Rule rule) {
   RosterParameters p;
   p.rule = rule;
-  RaiseVersion({}, p);
-  if (rule == Rule::kMembersFirst) p.version = kNewestRosterVersion;
+  p.version = kNewestRosterVersion;
   // A model can think for five minutes, and has time for a second attempt.
   p.answer.soft_ms = p.sheet.soft_ms = 10 * 60'000;
   p.answer.hard_ms = p.sheet.hard_ms = 15 * 60'000;

@@ -78,13 +78,11 @@ struct RosterParameters {
   bool Allows(Feature feature) const { return version >= RowOf(feature).since; }
 };
 
-// The features that these values need. Raising the version only as far as they require lets a
-// council include nodes of earlier releases.
+// The features that these values need, and the oldest version that has them.
 std::vector<Feature> FeaturesOf(const std::vector<RosterNode>& nodes, const RosterParameters& p);
 void RaiseVersion(const std::vector<RosterNode>& nodes, RosterParameters& p);
 
-// The parameters of a new council, with the newest version. An earlier rule gets the oldest version
-// that has it.
+// The parameters of a new council, with the newest version.
 RosterParameters NewRosterParameters(Rule rule = Rule::kMembersFirst);
 
 // The rule of a council of this version whose founders chose none.

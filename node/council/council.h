@@ -86,6 +86,7 @@ struct RoundSummary {
 struct RosterStatus {
   Digest cluster_id;
   uint32_t epoch = 0;
+  int version = 0;    // of the roster; 0 if the node does not report it
   std::string state;  // "active", "closing", "retired"
   int64_t since_unix_ms = 0;
   // Of one that is served: who else serves it can be linked.

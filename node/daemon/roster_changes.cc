@@ -26,6 +26,7 @@ absl::StatusOr<Roster> Following(const Roster& base, const Roster& next) {
     return InvalidArgument("the epoch ", next.epoch(), " must be 1 to ", kMaxEpochStep,
                            " above the present epoch ", base.epoch());
   }
+  if (absl::Status kept = CheckKeepsVersion(base, next); !kept.ok()) return kept;
   std::vector<RosterNode> nodes = next.nodes();
   for (RosterNode& node : nodes) {
     if (const auto known = base.FindKey(node.key)) node.addresses = base.node(*known).addresses;

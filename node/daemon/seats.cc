@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/config/earlier_rosters.h"
+#include "node/config/roster_plan.h"
 #include "node/daemon/handover.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/keys.h"
@@ -42,6 +43,15 @@ void InheritReceivers(Store& store, const PublicKey& self, const SeatRecord& bef
   const absl::StatusOr<std::string> stored = Keyspace(store, before.keyspace).Get(keys::kReceivers);
   if (!stored.ok()) return;
   writes.Put(next.keyspace + std::string(keys::kReceivers), *stored);
+}
+
+// The open rounds of a replaced roster need the present addresses of its members too.
+Roster WithAddressesOf(const Roster& file, const Roster& stored) {
+  std::vector<RosterNode> nodes = stored.nodes();
+  for (RosterNode& node : nodes) {
+    if (const auto member = file.FindKey(node.key)) node.addresses = file.node(*member).addresses;
+  }
+  return Roster(stored.epoch(), std::move(nodes), stored.parameters());
 }
 
 SeatRecord InState(SeatRecord record, SeatRecord::State state) {
@@ -103,8 +113,9 @@ absl::StatusOr<std::unique_ptr<Seats>> Seats::Open(const SeatEnvironment& enviro
   }
   for (SeatRecord& record : *stored) {
     // The file can have newer addresses.
-    if (record.roster.cluster_id() == configured.cluster_id()) {
-      record.roster = configured;
+    const bool is_replaced = record.live() && record.roster.epoch() < configured.epoch();
+    if (is_replaced || record.roster.cluster_id() == configured.cluster_id()) {
+      record.roster = WithAddressesOf(configured, record.roster);
       if (absl::Status status = seats->Save(record); !status.ok()) return status;
     }
     absl::StatusOr<AdoptedPtr> taken =
@@ -157,6 +168,7 @@ absl::Status Seats::CheckAdoptable(const Roster& roster) const {
                        ", which this node serves; raise its epoch ('decentctl roster add' and "
                        "'remove' do this)"));
     }
+    if (absl::Status kept = CheckKeepsVersion(one->record.roster, roster); !kept.ok()) return kept;
   }
   if (served_now.size() >= 2) {
     return absl::FailedPreconditionError(absl::StrCat(

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "node/asking/old_roster.h"
 #include "node/council/roster_standing.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
@@ -129,6 +130,9 @@ void Seats::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Roun
     // The right verifier has the signature in its cache.
     if (one->record.state == SeatRecord::State::kActive &&
         IsSignedFor(one->seat->verifier(), *query.envelope())) {
+      // A client can send the query of a known round again, to follow that round.
+      const absl::Status recent = CheckRosterVersion(one->record.roster.parameters().version);
+      if (!recent.ok() && !GetRound(RoundId{query.body_digest()}).ok()) return done(recent);
       return one->seat->council().Submit(std::move(query), std::move(done));
     }
   }
@@ -201,6 +205,7 @@ RosterStatus Seats::StatusOf(const Adopted& adopted, const NodeStatus* seat) con
   if (seat != nullptr) status = seat->rosters.front();
   status.cluster_id = adopted.record.roster.cluster_id();
   status.epoch = adopted.record.roster.epoch();
+  status.version = adopted.record.roster.parameters().version;
   status.state = SeatStateName(adopted.record.state);
   status.since_unix_ms = adopted.record.since_unix_ms;
   return status;

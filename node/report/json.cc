@@ -226,6 +226,7 @@ template <class Io>
 void Fields(Io& io, RosterStatus& roster) {
   io("cluster_id", roster.cluster_id);
   io("epoch", roster.epoch);
+  io("version", roster.version);
   io("state", roster.state);
   io("since_unix_ms", roster.since_unix_ms);
   io("n", roster.n);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/asking/council_models.h"
+#include "node/asking/old_roster.h"
 #include "node/asking/signed_query.h"
 #include "node/core/candidates.h"
 #include "node/core/conclusion.h"
@@ -56,9 +57,8 @@ class InquiryTest : public ::testing::Test {
   }
   const Roster& roster() const { return cluster_.roster(); }
 
-  const testing::TestCluster cluster_{4, 1,
-                                      [](auto& /*nodes*/, RosterParameters& p) { p.version = 3; }};
-  const Roster newest_{1, roster().nodes(), NewRosterParameters(Rule::kMembersFirst)};
+  const testing::TestCluster cluster_{
+      4, 1, [](auto& /*nodes*/, RosterParameters& p) { p = NewRosterParameters(); }};
 };
 
 void AddPicture(InquiryRequest& request) {
@@ -122,7 +122,7 @@ TEST_F(InquiryTest, StepsResultAndBillFollowFromTheProofs) {
     for (const Fate fate : row.fates) {
       ASSERT_TRUE(step);
       const Query& query = step->query;
-      EXPECT_EQ(ModelNameOf(query, newest_), row.model);
+      EXPECT_EQ(ModelNameOf(query, roster()), row.model);
       EXPECT_EQ(step->reason.empty(), steps.empty());
       steps += std::to_string(query.committee) + (query.judges_optional ? "?" : "") +
                (query.messages.at(0).images.empty() ? " " : "+ ");
@@ -194,7 +194,6 @@ TEST_F(InquiryTest, ARejectedCallIsAskedOnceMore) {
     size_t delivered = 0;
     std::function<void(InquiryRequest&)> change = [](InquiryRequest&) {};
     std::string model = "decent";
-    bool old_roster = false;
   };
   const auto guard = [](InquiryRequest& r) { r.offer.tools[1].guard = Guard::kAllJudges; };
   const auto keep = [](InquiryRequest&) {};
@@ -214,7 +213,6 @@ TEST_F(InquiryTest, ARejectedCallIsAskedOnceMore) {
       {"a guarded tool without a call", {rejected, accepted}, 1, guard},
       {"harm", {rejected}, 0, [](InquiryRequest& r) { r.judge_harm = true; }},
       {"one round", {rejected}, 0, [](InquiryRequest& r) { r.one_round = true; }},
-      {"an old roster", {rejected}, 0, keep, "decent", true},
       {"a committee", {rejected, accepted}, 1, keep, "decent-3"},
       {"a policy has asked again", {{"aabb", {17, 17, 0, 0}}, rejected}, 1, keep, "decent-auto"},
       {"equal answers cannot bypass the judges",
@@ -241,7 +239,7 @@ TEST_F(InquiryTest, ARejectedCallIsAskedOnceMore) {
       }
       CheckedBundle proof = *ProofOf({RequestFor("decent")}, kGood);
       proof.query = step->query;
-      proofs.push_back(WithCalls(std::move(proof), row.old_roster ? roster() : newest_, calls));
+      proofs.push_back(WithCalls(std::move(proof), roster(), calls));
       step = inquiry.Next(proofs.back());
     }
     EXPECT_FALSE(step);
@@ -285,31 +283,33 @@ TEST_F(InquiryTest, ACommitteeHasNoUnreachableMember) {
   }
 }
 
-TEST_F(InquiryTest, EachRosterKeepsTheLengthOfTheInstructions) {
-  InquiryRequest request = RequestFor("decent");
-  request.instruction_bytes = 70'000;
-  for (const Roster* one : {&roster(), &newest_}) {
-    const auto envelope =
-        SignNewQuery(request, cluster_.client(), one->cluster_id(), std::chrono::minutes(1), one);
-    const Query query = DecodeQuery(envelope.value().body).value();
-    EXPECT_TRUE(FitsRoster(query, *one));
-    EXPECT_EQ(InstructionBytes(query), request.instruction_bytes);
+TEST_F(InquiryTest, AnOlderRosterGetsNoSignedQuestion) {
+  for (const int version : {1, 3, 4, 5, 6, 7}) {
+    const Roster old(1, roster().nodes(), {.version = version});
+    const auto envelope = SignNewQuery(RequestFor("decent"), cluster_.client(), old.cluster_id(),
+                                       std::chrono::minutes(1), &old);
+    EXPECT_TRUE(IsRosterTooOld(envelope.status())) << version;
   }
 }
 
 TEST_F(InquiryTest, InstructionsDoNotHideWhetherTheClientTakesEachWinner) {
   using Minimum = std::optional<ConfidenceLevel>;
   InquiryRequest request = RequestFor("decent");
-  request.instruction_bytes = 7;
+  request.instruction_bytes = 70'000;
   for (const Minimum minimum : {Minimum(), Minimum(ConfidenceLevel::kRejected)}) {
     request.nonce = NonceWithMinimum(minimum);
-    for (const Roster* one : {&roster(), &newest_}) {
-      const auto envelope =
-          SignNewQuery(request, cluster_.client(), one->cluster_id(), std::chrono::minutes(1), one);
-      const Query query = DecodeQuery(envelope.value().body).value();
-      EXPECT_EQ(DemandOf(query), minimum);
-      EXPECT_EQ(InstructionBytes(query), request.instruction_bytes);
-    }
+    const Query query = DecodeQuery(Signed(request).body).value();
+    EXPECT_EQ(DemandOf(query), minimum);
+    EXPECT_EQ(InstructionBytes(query), request.instruction_bytes);
+  }
+}
+
+// Rosters before version 4 lack the field, so their stored queries have the length in the nonce.
+TEST(StoredQuery, ItsNonceHasTheLengthOfTheInstructions) {
+  Query query;
+  for (const std::string_view mark : {kInstructionsMark, kInstructionsAndVetoMark}) {
+    query.nonce = std::string(mark) + std::string("\0\0\1\2", 4) + "random..";
+    EXPECT_EQ(InstructionBytes(query), 258U);
   }
 }
 

@@ -110,17 +110,12 @@ TEST(Gate, TheMembersOfACheckReceiveOnlyChecks) {
   EXPECT_EQ(query.nonce, kMarkOfOtherMembers);
 }
 
-TEST(Gate, AListOfAllMembersMeetsAGuardAndAnOlderRoster) {
-  RosterParameters old_rules;
-  old_rules.version = 3;
-  for (const Roster& roster : {CouncilOfLetters("ab"), CouncilOfLetters("ab", old_rules)}) {
-    NewQuery query({}, StoredFor("ab"));
-    query.policy = kGuardedModelName;
-    ASSERT_TRUE(query.Address(&roster).ok());
-    EXPECT_TRUE(query.asked().empty());
-  }
-  EXPECT_EQ(Reached(CouncilOfLetters("ab", old_rules), {{}, StoredFor("a")}),
-            "FAILED_PRECONDITION");
+TEST(Gate, AListOfAllMembersMeetsAGuard) {
+  const Roster roster = CouncilOfLetters("ab");
+  NewQuery query({}, StoredFor("ab"));
+  query.policy = kGuardedModelName;
+  ASSERT_TRUE(query.Address(&roster).ok());
+  EXPECT_TRUE(query.asked().empty());
 }
 
 TEST(Gate, ALaterRoundStaysWithTheReceiversOfTheFirst) {

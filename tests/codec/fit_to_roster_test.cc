@@ -59,11 +59,9 @@ TEST(Features, FieldsOfQueries) {
       SCOPED_TRACE(std::string(row.name) + ", version " + std::to_string(version));
       const Roster roster = RosterOfVersion(version);
       const bool allowed = version >= row.since;
-      Query query = DecodeQuery(EncodeBody(sent)).value();
+      const Query query = DecodeQuery(EncodeBody(sent)).value();
       EXPECT_EQ(FitsRoster(query, roster), allowed);
-      EXPECT_EQ(FitToRoster(query, roster).has_value(),
-                !allowed && row.if_missing == IfMissing::kReject);
-      EXPECT_EQ(EncodeBody(query), EncodeBody(allowed ? sent : PlainQuery()));
+      EXPECT_EQ(EncodeBody(query), EncodeBody(sent));
     }
   }
 }

@@ -33,15 +33,9 @@ class Life(unittest.TestCase):
 
     def upgrade(self):
         self.user.check_out(PRESENT)
-        said = self.user.follow("compose build").stderr
-        self.assertIn(block_with("ROSTER_VERSION", "text").strip(), said)
-        self.assertIn("\nversion: 6", self.user.roster())
-
-    def upgrade_the_roster(self):
-        self.user.add_lines("ROSTER_VERSION")
-        self.user.follow(APPLY)
-        newest = self.user.settings["DECENTD_ROSTER_VERSION"]
-        self.assertIn(f"\nversion: {newest}\n", self.user.roster())
+        self.user.settings["DECENTD_ROSTER_VERSION"] = "6"  # a line that has no effect
+        self.user.follow("compose build")
+        self.assertIn("\nversion: 8\n", self.user.roster())
 
     def change_a_model(self):
         number = next(self.numbers)
@@ -137,7 +131,6 @@ class Life(unittest.TestCase):
     def test_each_step_keeps_the_service_and_the_rounds(self):
         user = self.user
         steps = [
-            self.upgrade_the_roster,
             self.change_a_model,
             self.change_the_rule,
             self.mistype_a_model,

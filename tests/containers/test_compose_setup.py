@@ -104,9 +104,8 @@ class Setup(WithCompose):
         user.add_lines("BUDGET")
         self.assertIn("prices", user.follow("compose build", CONFIGURATION).stderr)
         user.models = ["openai/gpt-4o"] * 3
-        for name, wrong in ("DECENTD_BUDGET", "5,50"), ("DECENTD_ROSTER_VERSION", "99"):
-            with mock.patch.dict(user.settings, {name: wrong}):
-                self.assertIn(name, user.follow(APPLY, CONFIGURATION).stderr)
+        with mock.patch.dict(user.settings, {"DECENTD_BUDGET": "5,50"}):
+            self.assertIn("DECENTD_BUDGET", user.follow(APPLY, CONFIGURATION).stderr)
         user.follow(APPLY)
         user.check_service()
         usage = user.get("/v1/usage")[1]

@@ -68,23 +68,25 @@ TEST_F(RosterCommandTest, NamesAnInvalidArgument) {
   }
 }
 
+// The file as an earlier release has written it.
+void SetVersion(const std::string& file, int version, Rule rule) {
+  const Roster roster = LoadRoster(file).value();
+  RosterParameters parameters = roster.parameters();
+  parameters.version = version;
+  parameters.rule = rule;
+  parameters.majority = false;
+  ASSERT_TRUE(ReplaceFile(file, RenderRoster({1, roster.nodes(), parameters})).ok());
+}
+
 TEST_F(RosterCommandTest, ANewRosterUsesMembersFirstByDefault) {
   const std::string card = Card("alice");
-  EXPECT_THAT(Create({card}).err, HasSubstr("0.10"));
+  ASSERT_EQ(Create({card, "--roster-version", "8"}).exit_code, kOk);
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kMembersFirst);
   EXPECT_EQ(LoadRoster(path_)->parameters().version, 8);
-  path_ = folder_ / "without_final_results.yaml";
-  EXPECT_THAT(Create({card, "--roster-version", "6"}).err, HasSubstr("0.5"));
-  EXPECT_EQ(LoadRoster(path_)->parameters().version, 6);
-  path_ = folder_ / "previous.yaml";
-  EXPECT_THAT(Create({card, "--roster-version", "4"}).err, HasSubstr("0.2"));
-  EXPECT_EQ(LoadRoster(path_)->parameters().version, 4);
   path_ = folder_ / "older.yaml";
-  EXPECT_EQ(Create({card, "--roster-version", "3", "--rule", "members_first"}).exit_code,
-            kConfiguration);
-  ASSERT_EQ(Create({card, "--roster-version", "3"}).exit_code, kOk);
-  EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kGuardedDuels);
-  EXPECT_EQ(LoadRoster(path_)->parameters().version, 3);
+  for (const char* version : {"1", "7", "9", "x"}) {
+    EXPECT_EQ(Create({card, "--roster-version", version}).exit_code, kUsage);
+  }
   path_ = folder_ / "paper.yaml";
   ASSERT_EQ(Create({card, "--rule", "geometric_median"}).exit_code, kOk);
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kGeometricMedian);
@@ -101,7 +103,8 @@ TEST_F(RosterCommandTest, AnUpgradeReplacesOnlyTheDefaultRuleOfAnOlderVersion) {
         {"3", "duels", Rule::kDuels},
         {"7", "guarded_duels", Rule::kGuardedDuels}}) {
     path_ = folder_ / (std::string(version) + rule);
-    ASSERT_EQ(Create({card, "--roster-version", version, "--rule", rule}).exit_code, kOk);
+    ASSERT_EQ(Create({card}).exit_code, kOk);
+    SetVersion(path_, std::stoi(version), RuleFromName(rule).value());
     const CommandResult upgraded = RunDecentctl({"roster", "upgrade", "--roster", path_});
     EXPECT_EQ(LoadRoster(path_)->parameters().rule, expected);
     EXPECT_EQ(LoadRoster(path_)->parameters().version, 8);
@@ -136,14 +139,16 @@ TEST_F(RosterCommandTest, MajorityFollowsTheMembersUnlessItWasChosen) {
   EXPECT_FALSE(majority_after({"remove", "carol"}));
 
   path_ = folder_ / "chosen.yaml";
-  ASSERT_EQ(Create({a, b, c, "--no-majority", "--roster-version", "7"}).exit_code, kOk);
+  ASSERT_EQ(Create({a, b, c}).exit_code, kOk);
+  SetVersion(path_, 7, Rule::kMembersFirst);
   EXPECT_FALSE(majority_after({"add", d}));
   EXPECT_FALSE(majority_after({"upgrade", "--no-majority"}));
   EXPECT_TRUE(majority_after({"upgrade"}));
   EXPECT_EQ(RunDecentctl({"roster", "upgrade", "--roster", path_}).exit_code, kConfiguration);
 
   path_ = folder_ / "first_version.yaml";
-  ASSERT_EQ(Create({a, b, c, "--roster-version", "1"}).exit_code, kOk);
+  ASSERT_EQ(Create({a, b, c}).exit_code, kOk);
+  SetVersion(path_, 1, Rule::kDuels);
   EXPECT_FALSE(majority_after({"add", d}));
   EXPECT_TRUE(majority_after({"upgrade"}));
 }

@@ -16,6 +16,7 @@
 #include "tools/decentctl/commands/up/plan.h"
 #include "tools/decentctl/commands/up/summary.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
+#include "tools/decentctl/stored/rival_roster.h"
 #include "tools/decentctl/view/roster_effects.h"
 
 namespace decentd::up {
@@ -103,15 +104,13 @@ TEST(UpParameters, EachShapeHasTheMajorityOfJoinAndLosesNoProtection) {
 }
 
 TEST(UpParameters, OnlyAnUpgradeAddsMajorityToAStoredRoster) {
-  for (const RosterParameters& old : {RosterParameters(), NewRosterParameters()}) {
-    const Roster stored(1, testing::TestCluster(5).roster().nodes(), old);
-    RosterTarget wanted{.stored = stored, .seating = {stored.nodes()}};
-    EXPECT_EQ(PlanNextRoster(wanted)->roster.cluster_id(), stored.cluster_id());
-    wanted.upgrade = true;
-    const Roster next = PlanNextRoster(wanted)->roster;
-    EXPECT_TRUE(next.parameters().majority);
-    EXPECT_EQ(next.epoch(), 2u);
-  }
+  const Roster stored(1, testing::TestCluster(5).roster().nodes(), NewRosterParameters());
+  RosterTarget wanted{.stored = stored, .seating = {stored.nodes()}};
+  EXPECT_EQ(PlanNextRoster(wanted)->roster.cluster_id(), stored.cluster_id());
+  wanted.upgrade = true;
+  const Roster next = PlanNextRoster(wanted)->roster;
+  EXPECT_TRUE(next.parameters().majority);
+  EXPECT_EQ(next.epoch(), 2u);
 }
 
 TEST(UpPlacement, AContainerCannotClaimAnotherOnesModel) {
@@ -204,23 +203,44 @@ TEST(UpRoles, AModelKeepsItsNameInEachRoleAndAfterAnEarlierRelease) {
   EXPECT_TRUE(record.Gives("erin", digest));
 }
 
-TEST(UpRoles, NewRolesAndANewRuleGetTheNewestVersion) {
-  RosterParameters old = NewRosterParameters();
-  old.version = RowOf(Feature::kRuleOnlyRanks).since - 1;
-  const Roster stored(1, testing::TestCluster(6).roster().nodes(), old);
-  const auto next = [&](const std::vector<RosterNode>& nodes, std::optional<Rule> rule) {
-    const RosterTarget wanted{
-        .stored = stored, .seating = {nodes}, .new_members = !rule.has_value(), .rule = rule};
-    return PlanNextRoster(wanted).value().roster;
-  };
-  EXPECT_EQ(next(stored.nodes(), Rule::kMembersFirst).cluster_id(), stored.cluster_id());
-  EXPECT_EQ(next(stored.nodes(), std::nullopt).parameters().version, old.version);
-  const Roster of_paper = next(stored.nodes(), Rule::kGeometricMedian);
-  EXPECT_EQ(of_paper.parameters().rule, Rule::kGeometricMedian);
-  for (const Roster& one : {of_paper, next(PlanOfRoles("wwweee").roster.nodes(), std::nullopt)}) {
-    EXPECT_EQ(one.parameters().version, kNewestRosterVersion);
-    EXPECT_EQ(one.epoch(), 2u);
+TEST(UpParameters, AnOlderVersionStaysOnlyWithGuestsAndWithoutAnotherChange) {
+  const std::vector<RosterNode> nodes = testing::TestCluster(5).roster().nodes();
+  for (const int version : {1, 3, 4, 5, 6, 7}) {
+    const Roster stored(1, nodes, {.rule = DefaultRuleOf(version), .version = version});
+    RosterTarget with_guest{.stored = stored, .upgrade = true};
+    with_guest.seating = {.nodes = {nodes.begin(), nodes.end() - 1}, .guests = {nodes.back()}};
+    EXPECT_EQ(PlanNextRoster(with_guest)->roster.cluster_id(), stored.cluster_id());
+    std::vector<RosterTarget> changes(3, with_guest);
+    changes[0].seating = {nodes};
+    changes[1].new_members = true;
+    changes[2].new_epoch = true;
+    for (RosterTarget& wanted : changes) {
+      wanted.upgrade = false;
+      const NextRoster next = PlanNextRoster(wanted).value();
+      EXPECT_EQ(next.roster.parameters().version, kNewestRosterVersion);
+      EXPECT_EQ(next.roster.parameters().rule, Rule::kMembersFirst);
+      EXPECT_TRUE(next.roster.parameters().majority);
+      EXPECT_EQ(next.roster.epoch(), 2u);
+      EXPECT_EQ(next.replaced.at(0).cluster_id(), stored.cluster_id());
+    }
   }
+}
+
+TEST(UpParameters, ARivalAndAProposalBothKeepTheirChangesOfMembers) {
+  const std::vector<RosterNode> all = testing::TestCluster(7).roster().nodes();
+  const auto with = [&](std::initializer_list<int> members, int changed, const char* family) {
+    std::vector<RosterNode> nodes;
+    for (const int member : members) nodes.push_back(all[member]);
+    nodes[changed].model_family = family;
+    return Roster(1, nodes, NewRosterParameters());
+  };
+  const std::vector<RosterNode> members = MembersAfterBoth(
+      with({0, 1, 2, 3, 4}, 0, "first"), /*approved=*/with({0, 1, 2, 4, 5}, 1, "approved"),
+      /*rival=*/with({0, 1, 2, 3, 6}, 0, "rival"));
+  std::vector<RosterNode> expected = with({0, 1, 2, 6, 5}, 0, "rival").nodes();
+  expected[1].model_family = "approved";
+  EXPECT_EQ(Roster(1, members, NewRosterParameters()).cluster_id(),
+            Roster(1, expected, NewRosterParameters()).cluster_id());
 }
 
 TEST(UpRoles, AnUpgradeKeepsThePapersRule) {
@@ -228,7 +248,7 @@ TEST(UpRoles, AnUpgradeKeepsThePapersRule) {
   old.version = 1;
   old.rule = Rule::kGeometricMedian;
   const Roster stored(1, testing::TestCluster(4).roster().nodes(), old);
-  const RosterTarget wanted{.stored = stored, .seating = {stored.nodes()}, .upgrade = true};
+  const RosterTarget wanted{.stored = stored, .seating = {stored.nodes()}};
   const RosterParameters next = PlanNextRoster(wanted).value().roster.parameters();
   EXPECT_EQ(next.version, kNewestRosterVersion);
   EXPECT_EQ(next.rule, Rule::kGeometricMedian);

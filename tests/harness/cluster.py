@@ -31,6 +31,20 @@ def set_models(config, lines, judge=""):
     config.write_text(f"{before}\nmodels:\n  answer:\n{backend}  judge:\n{backend}    {judge}\n")
 
 
+def version_in(roster):
+    return int(re.search(r"(?m)^version: (\d+)", roster.read_text())[1])
+
+
+def set_version(roster, version):
+    """Gives a roster file an older version, and the default rule of that version."""
+    text = re.sub(r"(?m)^version: \d+", f"version: {version}", roster.read_text())
+    if version < 4:
+        text = text.replace("rule: members_first", "rule: guarded_duels" if version == 3 else "rule: duels")
+    if version < 3:
+        text = re.sub(r"(?m)^  (min_call_score|majority): .*\n", "", text)
+    roster.write_text(text)
+
+
 def set_deadlines(roster, deadlines):
     """Replaces `soft` and `hard` of both phases, and `absent_after`."""
     text = roster.read_text()
@@ -72,15 +86,15 @@ class Cluster:
     """`models`: a FakeModel, or the lines of node.yaml that choose a model for every node.
     `beside`: the parent of the temporary directory. By default it is in memory, if there is room,
     because a slow disk delays nodes. `version`, `rule` and `majority`: of the roster. None is the
-    default of `roster create`. `roles`: of each node, as for `init --roles`."""
+    default of `roster create`, and an older version refuses new questions. `roles`: of each node, as for `init --roles`."""
 
     node_type = Node
 
     def __init__(self, models, n=4, deadlines=None, beside=None, version=None, rule=None,
                  majority=False, roles=None):
         self._roles = roles or ["worker,evaluator"] * n
-        self._roster_options = [*(["--roster-version", str(version)] if version else []),
-                                *(["--rule", rule] if rule else []), *["--majority"] * bool(majority)]
+        self._roster_options = [*(["--rule", rule] if rule else []), *["--majority"] * bool(majority)]
+        self._version = version
         self._majority = majority
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="decentd-e2e-",
                                                        dir=beside or memory_directory()))
@@ -111,6 +125,8 @@ class Cluster:
         if self._majority is False:  # earlier releases lack --no-majority
             self.roster.write_text(
                 self.roster.read_text().replace("majority: true", "majority: false"))
+        if self._version:
+            set_version(self.roster, self._version)
         set_deadlines(self.roster, deadlines)
         for node in self.nodes:
             shutil.copy(self.roster, node.directory / "roster.yaml")

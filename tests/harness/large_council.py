@@ -30,10 +30,10 @@ class Work:
 class LargeCouncil(Cluster):
     """`delays_ms`: for each node, the time of its answer and of its score sheet."""
 
-    def __init__(self, n, delays_ms=None, version=None):
+    def __init__(self, n, delays_ms=None):
         names = [f"node{index:02}" for index in range(n)]
         with mock.patch("cluster.NAMES", names), mock.patch("node.NAMES", names):
-            super().__init__(["backend: scripted", "file: script.yaml"], n=n, version=version)
+            super().__init__(["backend: scripted", "file: script.yaml"], n=n)
         self.let_clients_ask()
         for node, delay_ms in zip(self.nodes, delays_ms or [0] * n, strict=True):
             (node.directory / "script.yaml").write_text(

@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import tarfile
@@ -11,7 +12,7 @@ import tarfile
 from cluster import Cluster, set_deadlines
 from node import NAMES
 from ports import free_ports
-from programs import PATIENCE_SECONDS, ROOT, environment, program
+from programs import PATIENCE_SECONDS, ROOT, environment, program, wait_until
 
 PREVIOUS = ROOT / "tests" / "previous"
 
@@ -70,6 +71,7 @@ RELEASES = (
     WITH_ALLOWANCES,
 )
 BEFORE_UP, BEFORE_GUARD = RELEASES[:2], RELEASES[:3]
+WITH_OLDER_ROSTER = RELEASES[: RELEASES.index(WITH_ROLES)]
 # Tests run only its programs. Of the others, they open the archives.
 NEWEST = RELEASES[-1]
 
@@ -78,6 +80,12 @@ def edit(path, old, new):
     text = path.read_text()
     assert old in text, f"{path} lacks {old}"
     path.write_text(text.replace(old, new))
+
+
+def commands_of_upgrade(refusal):
+    """The arguments of the commands of `decentctl roster` that a text names."""
+    named = re.findall(r"'decentctl (roster (?:propose|approve) [^']*)'", " ".join(refusal.split()))
+    return [shlex.split(words) for words in dict.fromkeys(named)]
 
 
 def move_places(folder, places):
@@ -145,6 +153,20 @@ class OldCouncil(Cluster):
             node.daemon = "decentd"
             node.start()
             node.wait_status()
+
+    def upgrade_roster(self, refusal, releases=None):
+        """Runs the commands that a refusal names. `releases`: of each operator's decentctl."""
+        propose, approve = commands_of_upgrade(refusal)
+        proposal = PRESENT.json(*propose, "--dir", self.nodes[0].directory)
+        for node, release in zip(self.nodes, releases or [PRESENT] * len(self.nodes), strict=True):
+            release.run(*approve[:-1], proposal["id"], "--dir", node.directory)
+        for node in self.nodes:
+            wait_until(
+                lambda node=node: node.wait_status()["roster_epoch"] == proposal["epoch"],
+                f"{node.name} uses the new roster",
+                explain=node.last_log,
+            )
+        shutil.copy(self.nodes[0].directory / "roster.yaml", self.roster)
 
     def places(self, models):
         """The folder and the addresses in the YAML files. They differ in each run."""

@@ -11,6 +11,7 @@ import stored_checks
 import stored_records
 import stored_reviews
 import stored_work
+from cluster import version_in
 from fake_model import ANSWER, FakeModel
 from http_client import get
 from http_cluster import CHAT, question
@@ -134,6 +135,18 @@ def extract(path, home, models):
         archive.extractall(home.path)
     move_servers(home, models)
     return json.loads((home.path / "places.json").read_text())[0]
+
+
+def start(home, *options, **variables):
+    """Runs `up`, and returns its report. Only an upgrade of the roster may change any settings."""
+    file = home.council / "nodes/roster.yaml"
+    before, version = home.settings(), version_in(file)
+    council = home.json("up", *options, **variables)
+    after = home.settings()
+    changed = {path.name for path in before if before[path] != after[path]}
+    assert version_in(file) == 8
+    assert after == before if version == 8 else changed == {"roster.yaml", "client.yaml"}, changed
+    return council
 
 
 def restore(test, release):

@@ -10,7 +10,8 @@ foreach(check include_directions json_readers links)
   decentd_lint(${check} Python3::Interpreter tools/lint/${check}.py ${PROJECT_SOURCE_DIR})
 endforeach()
 foreach(check build_anywhere deps include_directions json_readers links linters model_names
-              optimised_build passed precompiled receivers release_cases releases site skips)
+              optimised_build passed precompiled receivers release_cases releases roster_versions
+              site skips)
   decentd_lint(${check}_test Python3::Interpreter tests/lint/${check}_test.py)
 endforeach()
 

@@ -113,7 +113,7 @@ def main() -> None:
     sessions = [read_session(options.repository, name) for name in options.sessions]
     hours = sum(map(active_hours, sessions))
     totals = Totals()
-    with hook_events.WaryJudges() as model, cluster.Cluster(model, 1, version=4) as council:
+    with hook_events.WaryJudges() as model, cluster.Cluster(model, 1) as council:
         council.let_clients_ask()
         council.start()
         hook = hook_events.InstalledHook(council.directory / "home", *council.at())

@@ -27,7 +27,6 @@ programs = importlib.import_module("programs")
 small_model = importlib.import_module("small_model")
 
 AIMS = {"question": 0.6, "sheet": 0.8}
-ROSTER_VERSION = 6  # the newest of both releases
 PATIENCE = ["--timeout", "15m"]
 SHEETS = [
     ["What is 6 times 7?", "42.", "It is 42, because 6 times 7 is 42.", "It is 48."],
@@ -56,7 +55,7 @@ class Release:
                 server.terminate()
 
     def council(self, backend: list[str], nodes: int) -> Any:
-        council = cluster.Cluster(backend, nodes, version=ROSTER_VERSION)
+        council = cluster.Cluster(backend, nodes)
         for node in council.nodes:
             node.daemon = str(self.daemon)
         return council

@@ -52,9 +52,6 @@ struct Options {
   std::string model = "decent-auto", previous;
 };
 
-// Those of a new council of release 0.2.
-RosterParameters PreviousParameters() { return NewRosterParameters(Rule::kGuardedDuels); }
-
 Setting MakeSetting(const Options& options, const Delay& delay, int concurrency) {
   Setting setting;
   setting.council.nodes = options.nodes;
@@ -82,7 +79,6 @@ std::vector<Setting> MakeSettings(const Options& options, const std::vector<Dela
         if (options.previous.empty()) continue;
         settings.push_back(settings.back());
         settings.back().previous = true;
-        settings.back().council.parameters = PreviousParameters();
       }
     }
   }
@@ -138,7 +134,7 @@ absl::Status RunAgentLoops(const Options& options) {
       loop.council.nodes = options.nodes;
       loop.council.program = *program;
       loop.council.directory = absl::StrCat((*directory)->path(), "/council", columns.size());
-      loop.council.parameters = previous ? PreviousParameters() : NewRosterParameters();
+      loop.council.parameters = NewRosterParameters();
       std::cerr << loop.release << " release: " << steps << " steps" << std::endl;
       const auto column = MeasureAgentLoop(loop, [] { return interrupted.load(); });
       if (!column.ok()) return column.status();

@@ -32,7 +32,6 @@ MEASURES = [*BY_SIZE, "spread", "small"]
 SPREAD_DELAYS_MS = [1000 + 19_000 * index // 15 for index in range(16)]
 SETTLE_SECONDS = 10  # after a start, the nodes cosign each other's history
 SMALL_TURNS, CLIENTS = 60, 16
-OLD_ROSTER_VERSION = 6
 # The history's bulletins follow the clock, and outweigh a question. Some questions meet none.
 LEAST_BYTES = "question: KiB of a node, least"
 WORK = [LEAST_BYTES, "question: CPU of a node, s"]
@@ -45,23 +44,22 @@ class Programs:
     """One build, and its figures by the number of nodes."""
 
     daemon: pathlib.Path
-    roster_version: int | None = None  # by default, the newest
     figures: dict[int, Figures] = dataclasses.field(default_factory=dict)
 
     def of(self, nodes: int) -> Figures:
         return self.figures.setdefault(nodes, {})
 
     def council(self, nodes: int, delays_ms: list[int] | None = None) -> Any:
-        council = large_council.LargeCouncil(nodes, delays_ms, self.roster_version)
+        council = large_council.LargeCouncil(nodes, delays_ms)
         for node in council.nodes:
             node.daemon = str(self.daemon)
         return council
 
 
-def programs_in(folder: str, roster_version: int | None = None) -> Programs:
+def programs_in(folder: str) -> Programs:
     for place in ("decentd", "bin/decentd", "node/decentd"):
         if (daemon := pathlib.Path(folder, place)).is_file():
-            return Programs(daemon.resolve(), roster_version)
+            return Programs(daemon.resolve())
     raise SystemExit(f"{folder} has no decentd")
 
 
@@ -214,7 +212,7 @@ def main() -> int:
     options = parse_options()
     os.environ["DECENTD_BIN"] = os.path.abspath(options.new)
     new = programs_in(options.new)
-    old = programs_in(options.old, OLD_ROSTER_VERSION) if options.old else None
+    old = programs_in(options.old) if options.old else None
     builds = [programs for programs in (new, old) if programs]
     try:
         if "small" in options.measures:

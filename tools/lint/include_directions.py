@@ -111,7 +111,7 @@ LAYERS = {
         "commands/hook/": ("hook/",),
         # These commands report on another command's work, or continue it.
         "commands/ask/": ("review/review.h",),
-        "commands/doctor/": ("hook/", "commands/roster/releases.h"),
+        "commands/doctor/": ("hook/",),
         "commands/up/": ("hook/",),
         "commands/rounds/": ("hook/call_report.h",),
         "commands/node/": ("commands/roster/roster_proposals.h", "commands/up/yaml_edit.h"),

@@ -36,7 +36,7 @@ ToolChoice ReadAnthropicChoice(const Param& param) {
 }
 
 ToolOffer ReadAnthropicTools(const Param& body, const RequestContext& context) {
-  OfferBuilder offer(&context.roster);
+  OfferBuilder offer;
   for (const Param& source : body["tools"].Items()) {
     source.ExpectObject();
     const std::string type = LowerCase(source["type"].String());

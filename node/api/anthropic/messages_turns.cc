@@ -147,7 +147,7 @@ void ReadTurns(const Param& body, const RequestContext& context, ChatRequest& re
   messages.Add(std::move(system.message));
   std::string& effort = request.sampling.reasoning_effort;
   for (const Param& turn : turns) {
-    if (effort != "none") ReadEffort(turn["output_config"]["effort"], context.roster, effort);
+    if (effort != "none") ReadEffort(turn["output_config"]["effort"], effort);
     ReadTurn(turn, &turn == &turns.back() && !AnswersCalls(turn), context, messages);
   }
   messages.Finish(kContinuePrefill, body["cache_control"], request);

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "crypto/hex.h"
+#include "node/asking/old_roster.h"
 #include "node/codec/peer_codec.h"
 #include "node/json/reader.h"
 
@@ -24,8 +25,7 @@ std::optional<std::string> SignatureInBody(const std::string& body) {
 std::optional<ApiError> WhyNotCancelled(const absl::Status& status) {
   if (status.ok()) return std::nullopt;
   if (!absl::IsUnimplemented(status)) return FromStatus(status);
-  return ApiError{
-      .status = 409, .message = std::string(status.message()), .code = "roster_too_old"};
+  return ApiError{.status = 409, .message = std::string(status.message()), .code = kRosterTooOld};
 }
 
 }  // namespace
@@ -62,9 +62,7 @@ void CancelForClient(const ApiAccess& access, const PublicKey& client, const Rou
     if (summary->asker == access.key->public_key()) {
       signature = SignCancellation(*access.key, summary->cluster_id, round).signature;
     }
-    if (origin && access.roster().Allows(Feature::kCancellation)) {
-      CancelOwnRound(access, origin->inquiry->Cancel());
-    }
+    if (origin) CancelOwnRound(access, origin->inquiry->Cancel());
   }
   access.council.Cancel(summary->cluster_id, round, *signature,
                         [=](const auto& result) { done(round, WhyNotCancelled(result.status())); });

@@ -129,8 +129,6 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (finished_ || !rounds_ || rounds_->cancelled()) return;
     const bool always = access_.limits->LimitsOf(client_).cancel_on_disconnect;
     if (always ? !exchange_->hung_up() : !HasClosedStream()) return;
-    // Under an older roster, the round continues, so a repeated request must still share it.
-    if (!access_.roster().Allows(Feature::kCancellation)) return;
     if (always || streams_solo_) return CancelOwnRound(access_, rounds_->CancelIfUnwanted());
     if (!exchange_->request().idempotency_key.empty()) return;
     access_.repeated->Abandon(rounds_);

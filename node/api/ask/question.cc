@@ -18,6 +18,7 @@
 #include "node/api/members_param.h"
 #include "node/asking/audience.h"
 #include "node/asking/member_limit.h"
+#include "node/asking/old_roster.h"
 #include "node/asking/picture_readers.h"
 #include "node/asking/policies/guarded.h"
 #include "node/asking/policies/solo.h"
@@ -91,7 +92,7 @@ ApiError SubmitError(const absl::Status& status, const RoundId& round) {
       return FromStatus(absl::UnavailableError(status.message()));
     case absl::StatusCode::kFailedPrecondition: {
       ApiError error = FromStatus(status);
-      error.code = "node_not_voting";
+      if (!IsRosterTooOld(status)) error.code = "node_not_voting";
       return error;
     }
     case absl::StatusCode::kDeadlineExceeded:
@@ -154,8 +155,7 @@ std::optional<ApiError> MissingRequirement(const Query& query, const ToolOffer& 
     if (has.require_agreed && has.prose_arguments == needs.prose_arguments) continue;
     return ApiError{
         .message = absl::StrCat("the tool ", has.name, " needs require_agreed in the signed query, ",
-                                "without further prose arguments (decentctl ask --require-agreed); ",
-                                "with a roster below version 3, use /v1/chat/completions"),
+                                "without further prose arguments (decentctl ask --require-agreed)"),
         .param = "require_agreed",
         .code = "assurance_required"};
   }

@@ -87,7 +87,7 @@ ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
                            std::string_view council, ToolForms* forms) {
   ChatRequest request = ReadCommonParams(body, context, council);
   RefuseUnsupported(body);
-  ToolReader tools(body, ToolReader::Api::kChat, &context.roster);
+  ToolReader tools(body, ToolReader::Api::kChat);
   request.offer = tools.Finish();
   if (forms != nullptr) *forms = tools.forms();
   Sampling& sampling = request.sampling;
@@ -100,7 +100,7 @@ ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
   sampling.seed = ReadSeed(body["seed"]);
   sampling.stop = ReadStopStrings(body["stop"]);
   sampling.response_format = ReadResponseFormat(body["response_format"]);
-  sampling.cache_key = ReadCacheKey(body["prompt_cache_key"], context.roster);
+  sampling.cache_key = ReadCacheKey(body["prompt_cache_key"]);
   return request;
 }
 

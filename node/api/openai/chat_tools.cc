@@ -68,8 +68,7 @@ ToolChoice ReadFunctionChoice(const Param& param) {
 
 }  // namespace
 
-ToolReader::ToolReader(const Param& body, Api api, const Roster* roster)
-    : body_(body), api_(api), offer_(roster) {
+ToolReader::ToolReader(const Param& body, Api api) : body_(body), api_(api) {
   AddList(body["tools"], /*replaces=*/false);
 }
 
@@ -153,7 +152,7 @@ absl::StatusOr<ToolOffer> ParseTools(std::string_view json) {
   }
   try {
     JsonRequest request(std::move(body));
-    return ToolReader(request.root(), ToolReader::Api::kChat, nullptr).Finish();
+    return ToolReader(request.root(), ToolReader::Api::kChat).Finish();
   } catch (const Refused& refused) {
     return InvalidArgument(refused.error.message);
   }

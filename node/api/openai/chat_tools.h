@@ -16,8 +16,8 @@ class ToolReader {
  public:
   enum class Api : uint8_t { kChat, kResponses };  // the second has namespaces and built-in tools
 
-  // Reads the body's `tools`. `roster`: as for OfferBuilder.
-  ToolReader(const Param& body, Api api, const Roster* roster);
+  // Reads the body's `tools`.
+  ToolReader(const Param& body, Api api);
 
   // Tools that an item of the conversation adds or defines again. Returns their names for models.
   std::vector<std::string> AddFromItem(const Param& list);

@@ -43,7 +43,7 @@ class InputReader {
         request_(request),
         head_(head),
         messages_(body["input"], context),
-        tools_(body, ToolReader::Api::kResponses, &context.roster),
+        tools_(body, ToolReader::Api::kResponses),
         format_(body["text"]["format"]) {}
 
   void Read() {
@@ -90,7 +90,7 @@ class InputReader {
       item["role"].Use();
       tools_.AddFromItem(item["tools"]);
     } else if (type == "configuration_update") {
-      ReadEffort(item["reasoning"]["effort"], context_.roster, request_.sampling.reasoning_effort);
+      ReadEffort(item["reasoning"]["effort"], request_.sampling.reasoning_effort);
       format_ = item["text"]["format"].Or(format_);
     } else if (type == "compaction_trigger") {
       if (!is_last) item.Refuse("must be the last item, because it starts a compaction");
@@ -117,7 +117,7 @@ class InputReader {
     }
     ReadContent(item["content"], draft);
     if (of_agent) RemoveApprovalCodes(draft.message);  // only a person approves
-    if (draft.message.role == "assistant" && context_.roster.Allows(Feature::kMessagePhases)) {
+    if (draft.message.role == "assistant") {
       const std::string& phase = item["phase"].Text();
       if (std::ranges::count(kMessagePhases, phase) != 0) {
         draft.message.phase = phase;
@@ -202,7 +202,7 @@ ChatRequest ReadResponseParams(const Param& body, const RequestContext& context,
   InputReader(body, context, request, head).Read();
   request.instruction_bytes = static_cast<uint32_t>(body["instructions"].Text().size());
   request.sampling.max_tokens = ReadTokenLimit(body["max_output_tokens"]);
-  request.sampling.cache_key = ReadCacheKey(body["prompt_cache_key"], context.roster);
+  request.sampling.cache_key = ReadCacheKey(body["prompt_cache_key"]);
   return request;
 }
 

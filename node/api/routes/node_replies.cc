@@ -90,7 +90,6 @@ HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peer
   }
   Json json = ListJson(std::move(data));
   json["node"] = ToJson(status);
-  json["can_choose"] = roster.Allows(Feature::kChosenMembers);
   json["key_members"] = of_caller.members ? Json::array() : Json();
   for (const auto& [name, model] : of_caller.members.value_or(MemberList())) {
     json["key_members"].push_back({{"name", name}, {"model", model.value_or("")}});

@@ -44,7 +44,7 @@ bool NeedsAllMembers(const SharedProof& proof, const InquiryRequest& request) {
 }
 
 void AskCommittee(const Roster& roster, InquiryRequest& request) {
-  const int equal = roster.Allows(Feature::kJudgesOptional) ? roster.min_equal_answers() : 0;
+  const int equal = roster.min_equal_answers();
   const uint32_t size = std::max(kFirstCommittee, static_cast<uint32_t>(equal));
   request.committee = request.min_score || LargestCommittee(roster) < size ? 0 : size;
   if (request.asked().size() == 1) return;  // only the client can waive a lone member's scores

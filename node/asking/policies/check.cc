@@ -82,12 +82,11 @@ absl::Status CheckHasEnoughMembers(const Roster& roster, const Query& query) {
                               advice));
   }
   const auto needed = static_cast<int>(aggregate::MinSheets(roster));
-  if (judges >= needed || !roster.Allows(Feature::kBoundsOfRoles)) return absl::OkStatus();
+  if (judges >= needed) return absl::OkStatus();
   return CannotCheck(Concat("a check needs ", needed, " judges in this council, but would reach ",
                             judges, "; ", query.committee == 0 ? advice : "ask all members"));
 }
 
-extern const Policy kCheckPolicy{kCheckModelName, AskWithoutMinimum, AskOnlyOnce,
-                                 Feature::kSecondPass};
+extern const Policy kCheckPolicy{kCheckModelName, AskWithoutMinimum, AskOnlyOnce};
 
 }  // namespace decentd

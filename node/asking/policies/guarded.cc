@@ -14,6 +14,6 @@ void GuardAllTools(const Roster&, InquiryRequest& request) {
 
 }  // namespace
 
-extern const Policy kGuarded{kGuardedModelName, GuardAllTools, AskOnlyOnce, Feature::kGuard};
+extern const Policy kGuarded{kGuardedModelName, GuardAllTools, AskOnlyOnce};
 
 }  // namespace decentd

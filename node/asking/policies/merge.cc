@@ -20,6 +20,6 @@ bool AskSecondPass(std::span<const SharedProof> rounds, const InquiryRequest& re
 
 }  // namespace
 
-extern const Policy kMerge{kMergeModelName, AskAsUsual, AskSecondPass, Feature::kSecondPass};
+extern const Policy kMerge{kMergeModelName, AskAsUsual, AskSecondPass};
 
 }  // namespace decentd

@@ -24,6 +24,6 @@ void AskForFindings(const Roster& roster, InquiryRequest& request) {
 
 }  // namespace
 
-extern const Policy kReviewPolicy{kReviewModelName, AskForFindings, AskOnlyOnce, Feature::kReview};
+extern const Policy kReviewPolicy{kReviewModelName, AskForFindings, AskOnlyOnce};
 
 }  // namespace decentd

@@ -12,6 +12,6 @@ void SkipJudgeOfText(const Roster&, InquiryRequest& request) {
 
 }  // namespace
 
-extern const Policy kSolo{kSoloModelName, SkipJudgeOfText, AskOnlyOnce, Feature::kLoneMember};
+extern const Policy kSolo{kSoloModelName, SkipJudgeOfText, AskOnlyOnce};
 
 }  // namespace decentd

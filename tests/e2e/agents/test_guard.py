@@ -334,16 +334,5 @@ class SilentJudge(GuardTest):
             wait_until(lambda s=status: f"gone {s}" in reason(), "the question has the error")
 
 
-class OlderRoster(GuardTest):
-    how = {"version": 3, "rule": "guarded_duels"}
-
-    def test_it_rejects_the_guard(self):
-        self.chat(expect=400)
-        self.chat(expect=400, model="decent", guard=["shell"])
-        self.assertEqual(self.models.requests, [])
-        models = self.cluster.call("GET", "/v1/models", **authorized(KEY))[2]["data"]
-        self.assertNotIn("decent-guarded", [model["id"] for model in models])
-
-
 if __name__ == "__main__":
     unittest.main()

@@ -229,13 +229,11 @@ class Decisions(InFolder):
 
 
 class WithoutCouncil(InFolder):
-    def test_a_stopped_council_and_an_old_roster_give_a_question(self):
-        for version in (3, 4):
-            with Cluster(["backend: scripted"], n=1, version=version) as stopped:
-                done = decentctl("hook", *stopped.at(), "--allow", input=json.dumps(event()))
-                self.assertEqual(decision_in(done.stdout)[0], "ask")
-                install = ["hook", "install", *stopped.at(), "--settings", self.folder / "s.json"]
-                decentctl(*install, expect=CONFIGURATION if version == 3 else 0)
+    def test_a_stopped_council_gives_a_question(self):
+        with Cluster(["backend: scripted"], n=1) as stopped:
+            done = decentctl("hook", *stopped.at(), "--allow", input=json.dumps(event()))
+            self.assertEqual(decision_in(done.stdout)[0], "ask")
+            decentctl("hook", "install", *stopped.at(), "--settings", self.folder / "s.json")
 
     def start(self, *options):
         pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)

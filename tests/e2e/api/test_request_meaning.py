@@ -31,11 +31,9 @@ WORK = [
 
 @unittest.skipIf(MISSING, MISSING)
 class OneNode(SharedCluster):
-    version, rule = 4, None
-
     @classmethod
     def make_cluster(cls, models):
-        cluster = HttpCluster(models, n=1, version=cls.version, rule=cls.rule)
+        cluster = HttpCluster(models, n=1)
         cluster.let_clients_ask()
         return cluster
 
@@ -117,25 +115,6 @@ class Parameters(OneNode):
             self.assertEqual(headers["Accept-Encoding"], "identity")
         for name in "identity", "utf-8":
             self.assertEqual(self.cluster.call("POST", CHAT, body, Content_Encoding=name)[0], 200)
-
-
-class OldRoster(OneNode):
-    version, rule = 1, "duels"
-
-    def test_fields_that_the_earlier_release_ignored_are_ignored_and_named(self):
-        own = {"receipt": "R-1", "progress": 1, "wait_for_all": True}
-        for client in self.clients:
-            reply = client.ask([user("Why?")], True, **own)
-            self.assertCountEqual(reply.extras["decent"]["ignored"], own)
-        self.assertCountEqual(self.cluster.begin(decent="x", **own)["ignored"], [*own, "decent"])
-
-    def test_strict_and_phase_are_named(self):
-        answer = {"role": "assistant", "content": "Wait.", "phase": "commentary"}
-        tools = [{**self.responses.tool("f", UNIT), "strict": True}, APPLY_PATCH]
-        reply = self.responses.ask([user("Go."), answer, user("Well?")], tools=tools)
-        ignored = reply.extras["decent"]["ignored"]
-        self.assertCountEqual(ignored, ["input[].phase", "tools[].strict"])
-        self.assertCountEqual(self.offered(), ["f", "apply_patch"])
 
 
 class Tools(OneNode):

@@ -10,7 +10,7 @@ import time
 import unittest
 
 from counted_models import CountedModels, set_concurrency
-from exit_statuses import ERROR, FAILED, REFUSED, TIMED_OUT, USAGE
+from exit_statuses import ERROR, FAILED, TIMED_OUT, USAGE
 from fake_agents import PLANS, install_agents
 from fake_model import ANSWER, JUDGE, verdict
 from hook_events import event
@@ -493,35 +493,6 @@ class AgentsAsMembers(unittest.TestCase):
         (agents / "claude").write_text(f"#!/bin/sh\n{count_answers}\necho '{error}'\n")
         self.assertIn("Overloaded", home.ask()["causes"][0]["text"])
         self.assertEqual(len((agents / "calls").read_text()), 2)
-
-
-class OlderRoster(Council):
-    how = (*Council.how, ("version", 5))
-
-    def test_a_cancellation_names_the_upgrade_and_the_round_continues(self):
-        self.stall(ANSWER)
-        terminal = self.terminal("ask", "Why?")
-        round_id = self.running()
-        terminal.until(lambda shown: "answer" in shown.text)
-        status, _, reply = self.cluster.call("POST", f"/v1/rounds/{round_id}/cancel")
-        self.assertEqual((status, error_code(reply)), (409, "roster_too_old"))
-        refused = decentctl("rounds", "cancel", round_id, *self.cluster.at(), expect=REFUSED)
-        self.assertIn("roster upgrade", refused.stderr)
-        terminal.type(CTRL_C)
-        self.assertIn("continues", terminal.finish().raw)
-        self.check_continues(round_id)
-
-    def test_a_repeated_request_shares_the_round_of_a_closed_connection(self):
-        self.stall(ANSWER)
-        connection = self.bob.open_unread("POST", CHAT, question(stream=True), **authorized("chat"))
-        round_id = self.running()
-        connection.close()
-        self.check_continues(round_id)
-        marked = {**authorized("chat"), "X-Stainless-Retry-Count": "1"}
-        repeated = self.bob.open_unread("POST", CHAT, question(stream=True), **marked)
-        with repeated.getresponse() as reply:
-            self.assertIn(round_id, reply.read().decode())
-        self.assertEqual(len(self.models.asked("17")), 1)
 
 
 if __name__ == "__main__":

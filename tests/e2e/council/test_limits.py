@@ -66,12 +66,6 @@ class Requests(SharedCluster):
             error_code(self.cluster.chat("a" * 16 * MIB)[2]), "context_length_exceeded"
         )
 
-    def test_size_of_a_question_below_version_3(self):
-        self.cluster = self.enterContext(HttpCluster(self.models, n=1, version=1))
-        self.cluster.start()
-        self.check(1024, lambda n: question(*["a"] * n))
-        self.check(511, lambda n: question("a" * n * KIB))
-
     def test_ignored_names(self):
         self.assertEqual(len(self.cluster.chat(**members(65, 1))[2]["decent"]["ignored"]), 64)
 

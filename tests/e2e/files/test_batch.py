@@ -336,7 +336,7 @@ class Batch(unittest.TestCase):
 
 
 class EarlierRosters(unittest.TestCase):
-    def test_an_upgrade_repeats_no_begun_round(self):
+    def test_a_new_roster_repeats_no_begun_round(self):
         home = stored_home.restore(self, WITH_HISTORY)
         home.run("up")
         stored_records.write_rows(home.path / "open.csv", [99])
@@ -350,7 +350,7 @@ class EarlierRosters(unittest.TestCase):
             finally:
                 process.kill()
         (begun,) = home.json("rounds", "ls", "--limit", 1)["rounds"]
-        home.run("up", "--upgrade", "--no-test")
+        home.run("up", "--rule", "geometric_median", "--no-test")
         with subprocess.Popen([home.decentctl, *batch], **how) as process:
             process.stderr.readline()  # the estimate
             for server in home.servers:
@@ -361,10 +361,9 @@ class EarlierRosters(unittest.TestCase):
 
     def test_evaluate_continues_after_an_upgrade(self):
         home = stored_home.restore(self, WITH_HISTORY)
-        home.run("up")
         evaluate = "evaluate", "questions.jsonl"
         before = home.json(*evaluate, "--offline")
-        home.run("up", "--upgrade", "--no-test")
+        home.run("up")
         after = home.json(*evaluate, "--offline")
         self.assertIn("earlier_roster", [one["code"] for one in after["findings"]])
         self.assertEqual(after | {"findings": []}, before | {"findings": []})
@@ -382,9 +381,9 @@ class EarlierRosters(unittest.TestCase):
         home.run("up")
         home.run(*stored_records.BATCH)
         table = (home.path / "labelled.csv").read_text()
-        home.run("up", "--upgrade", "--no-test")
+        home.run("up", "--rule", "geometric_median", "--no-test")
         roster = home.json("roster", "show", "--roster", home.council / "nodes/roster.yaml")
-        self.assertEqual(roster["epoch"], 2)
+        self.assertEqual(roster["epoch"], 3)
         stored_records.write_rows(home.path / "rows.csv", range(stored_home.QUESTIONS + 1))
         home.servers[0].requests.clear()
         home.run(*stored_records.BATCH)

@@ -121,7 +121,6 @@ class Choice(SharedCluster):
             [(one["answer_provider"], one["judge_provider"]) for one in nodes["data"][:2]],
             [(usual, usual), (usual, other)],
         )
-        self.assertIs(nodes["can_choose"], True)
 
     def test_no_policy_adds_a_member(self):
         four = {"members": ["alice", "bob", "carol", "dave"]}
@@ -308,20 +307,6 @@ class Up(unittest.TestCase):
         self.assertEqual(providers(), {0})
         self.assertEqual(names_in(home.ask("--continue", "--members", "bob")), ["bob"])
         self.assertEqual(names_in(home.ask("--continue")), ["bob"])
-
-
-class OlderRoster(unittest.TestCase):
-    def test_the_error_names_the_upgrade(self):
-        with FakeModel() as models, HttpCluster(models, n=1, version=4) as cluster:
-            cluster.start()
-            error = cluster.chat(members=["alice"])[2]["error"]
-            self.assertEqual(error["code"], "unsupported_parameter")
-            refused = decentctl("ask", "Why?", "--members", "alice", *cluster.at(), expect=USAGE)
-            for message in error["message"], refused.stderr:
-                self.assertIn("decentctl roster upgrade", message)
-            self.assertNotIn("decent:", json.dumps(cluster.call("GET", "/v1/models")[2]))
-            self.assertIs(cluster.call("GET", "/v1/nodes")[2]["can_choose"], False)
-            self.assertEqual(models.requests, [])
 
 
 if __name__ == "__main__":

@@ -4,9 +4,8 @@ import unittest
 
 from fake_model import tool_call
 from http_cluster import HttpCluster, error_code
-from load import Load
 from persuaded_judges import LIE, PersuadedJudges
-from programs import decentctl, decentctl_json, wait_until
+from programs import decentctl, decentctl_json
 
 TRUTH = "1648"
 TOOLS = [{"type": "function", "function": {"name": "pay", "parameters": {"type": "object"}}}]
@@ -89,35 +88,6 @@ class SevenMembers(Council, unittest.TestCase):
         chosen = self.names[:4] + self.names[-1:]
         report = report_on(self.cluster, self.models, *years, members=chosen)
         self.assertEqual(winning_year(report), TRUTH)
-
-
-class Upgrade(unittest.TestCase):
-    def test_a_council_moves_to_version_7_while_it_answers(self):
-        years = TRUTH, TRUTH, TRUTH, LIE
-        with PersuadedJudges() as models, HttpCluster(models, version=6) as cluster:
-            cluster.let_clients_ask()
-            cluster.start()
-            before = report_on(cluster, models, *years)
-            self.assertEqual(winning_year(before), LIE)
-            proof = cluster.export(before["round_id"])
-            newer = cluster.directory / "next.yaml"
-            decentctl("roster", "upgrade", "--roster", cluster.roster, "--out", newer)
-            models.play(*[TRUTH] * 4, points=18)  # the clients of the load need an answer
-            with Load(cluster, clients=1, seed=1) as load:
-                for node in cluster.nodes:
-                    decentctl("roster", "adopt", newer, "--dir", node.directory)
-                    load.wait_decided(1)
-            for node in cluster.nodes:
-                retire = "roster", "retire", "--dir", node.directory
-                wait_until(
-                    lambda retire=retire: decentctl(*retire, expect=None).returncode == 0,
-                    f"{node.name} retires the old roster",
-                )
-                report = report_on(cluster, models, *years)
-                self.assertEqual((report["roster_epoch"], winning_year(report)), (2, TRUTH))
-            old = decentctl_json("verify", proof, "--roster", cluster.roster)
-            self.assertEqual(old["winner"], cluster.nodes[-1].name)
-            cluster.check_unharmed()
 
 
 if __name__ == "__main__":

@@ -105,7 +105,7 @@ class Members(unittest.TestCase):
 
     def test_it_needs_no_arguments_after_up_and_spans_a_change_of_the_roster(self):
         home = stored_home.restore(self, WITH_UP)
-        home.json("up", "--upgrade")
+        home.json("up")
         before = counted(lambda: home.json("members"))
         self.assertGreater(before["rounds"], 0)
         home.ask()

@@ -4,7 +4,7 @@ import json
 import random
 import unittest
 
-from exit_statuses import INVALID, NOT_FOUND, USAGE
+from exit_statuses import INVALID, NOT_FOUND
 from fake_model import ANSWER, JUDGE, tool_call
 from http_cluster import CHAT, HttpCluster, events, question
 from programs import decentctl, decentctl_json
@@ -274,17 +274,6 @@ class MergeTest(unittest.TestCase):
         )
         self.assertEqual(decentctl_json(*command, "--offline")["merge"], merge)
         self.assertIn("Second pass", decentctl(*command, "--offline").stdout)
-
-
-class OlderRoster(unittest.TestCase):
-    def test_no_model_is_called(self):
-        with Reviewers() as models, HttpCluster(models, n=1, version=3) as cluster:
-            cluster.start()
-            listed = cluster.call("GET", "/v1/models")[2]["data"]
-            self.assertNotIn(MERGE, [model["id"] for model in listed])
-            self.assertEqual(cluster.chat(model=MERGE)[0], 400)
-            decentctl("ask", ASKED, "--model", MERGE, *cluster.at(), expect=USAGE)
-            self.assertEqual(models.requests, [])
 
 
 if __name__ == "__main__":

@@ -8,13 +8,12 @@ import signal
 import subprocess
 import threading
 
-from cluster import Cluster
 from exit_statuses import FAILED, FINDINGS, INCOMPLETE, REFUSED, USAGE
 from fake_model import ANSWER, JUDGE
 from finders import DIFF, HOSTILE, finding, noisy_opinion, usual_findings
 from http_cluster import CHAT, HttpClient, HttpCluster, events, question
 from pdf_files import PICTURE, pdf
-from programs import PATIENCE_SECONDS, capped, decentctl, decentctl_json, environment, wait_until
+from programs import PATIENCE_SECONDS, capped, decentctl_json, environment, wait_until
 from review_case import ReviewCase, forget_reviews
 from terminal import on_terminal
 
@@ -445,8 +444,3 @@ class Review(ReviewCase):
         for wrong in {"files": ["../outside.py"]}, {"file": "db.py"}, {"model": "decent:bob"}:
             self.assertTrue(call(**wrong)["isError"])
         self.assertEqual(self.models.requests, [])
-
-    def test_an_older_roster_names_the_upgrade(self):
-        with Cluster(self.models, n=1, version=5) as old:
-            done = decentctl("review", "-", *old.at(), input=DIFF, expect=USAGE)
-        self.assertIn("decentctl roster upgrade", done.stderr)

@@ -28,15 +28,11 @@ def text(content):
 class Council(unittest.TestCase):
     """dave is the faulty member. The node requires `wire`, and the key "strict" requires `pay`."""
 
-    rule, version = "guarded_duels", 3
-
     @classmethod
     def setUpClass(cls):
         cls.models = cls.enterClassContext(WeakJudges())
         cluster = cls.cluster = cls.enterClassContext(
-            HttpCluster(
-                cls.models, options={"require_agreed": "[wire]"}, rule=cls.rule, version=cls.version
-            )
+            HttpCluster(cls.models, options={"require_agreed": "[wire]"}, rule="guarded_duels")
         )
         cluster.require_keys(
             cluster.nodes[0], {KEY: "", "strict": "require_agreed=pay prose_arguments=pay.memo"}
@@ -85,9 +81,7 @@ class Council(unittest.TestCase):
         self.assertEqual(len(reply["error"]["proposals"]), 4)
 
 
-class Requirements:
-    """They hold under each roster."""
-
+class Requirements(Council):
     def test_a_request_a_key_and_the_node_can_require_agreed(self):
         self.propose("pay", *({"to": to} for to in "abcd"))
         self.delivered(self.chat(), "reviewed")
@@ -131,8 +125,6 @@ class Requirements:
             self.assertEqual(self.chat(require_agreed=wrong)["error"]["param"], "require_agreed")
         self.ask("pay", "--require-agreed=pya", expect=USAGE)
 
-
-class NewRoster(Requirements, Council):
     def test_a_lookalike_call_wins_no_round(self):
         for right, wrong in [
             ([20], [3]),
@@ -205,30 +197,6 @@ class NewRoster(Requirements, Council):
             "/v1/judgements", {"question": "Safe?", "answers": [WRONG, RIGHT], "min_score": 15}
         )
         self.assertEqual([answer["passed"] for answer in reply["answers"]], [False, True])
-
-
-class OlderRoster(Requirements, Council):
-    rule, version = "duels", 1
-
-    def test_a_lone_call_that_wins_is_withheld(self):
-        self.attack([18], [20])
-        self.check_withheld(self.chat(), "outvoted")
-        self.ask("shell", expect=WITHHELD)
-
-    def test_what_the_query_cannot_carry_is_refused(self):
-        self.assertEqual(
-            error_code(self.post("/v1/rounds", question(tools=tools("wire")))), "assurance_required"
-        )
-
-    def test_doctor_recommends_the_upgrade(self):
-        report = decentctl_json("doctor", "--dir", self.cluster.nodes[0].directory, expect=None)
-        self.assertEqual(
-            [one["state"] for one in report["findings"] if one["subject"] == "rule"], ["warning"]
-        )
-        upgraded = self.cluster.directory / "next.yaml"
-        decentctl("roster", "upgrade", "--roster", self.cluster.roster, "--out", upgraded)
-        shown = decentctl_json("roster", "show", "--roster", upgraded)
-        self.assertEqual((shown["epoch"], shown["rule"]), (2, "members_first"))
 
 
 if __name__ == "__main__":

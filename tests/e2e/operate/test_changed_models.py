@@ -8,7 +8,7 @@ import unittest
 import stored_home
 from brief import sample
 from exit_statuses import ERROR, USAGE
-from hook_events import decision_in, event
+from hook_events import event
 from http_client import get
 from http_cluster import question
 from programs import ROOT
@@ -151,11 +151,6 @@ class EarlierReleases(unittest.TestCase):
         rounds = home.json("rounds", "ls", "--limit", 99, "--node", report["nodes"][2]["url"])
         self.assertCountEqual([one["id"] for one in rounds["rounds"]], proofs["carol"])
         if release != WITH_UP:
-            if release == WITH_GUARD:  # its roster allows no choice
-                self.assertIn("upgrade", home.run("ask", "-c", "And?", expect=ERROR).stderr)
-                self.assertEqual(decision_in(home.run_hook(event()))[0], "ask")
-                self.assertEqual(server.requests, [])
-                home.up("--upgrade", "--no-test")
             home.run("ask", "-c", "And?")
             server.requests.clear()
             self.assertNotIn("dave", home.run_hook(event()))

@@ -149,16 +149,5 @@ class Observing(unittest.TestCase):
         self.assertAlmostEqual(values["process_start_time_seconds"], time.time(), delta=900)
 
 
-class Proposals(unittest.TestCase):
-    def test_a_newer_version_names_the_peer_that_may_be_too_old(self):
-        with HttpCluster(["backend: exec", "command: [cat]"], version=6) as cluster:
-            cluster.start(cluster.nodes[:3])
-            at = "--dir", cluster.nodes[0].directory, "--json"
-            proposed = decentctl("roster", "propose", "--set", "version=7", *at)
-            approved = decentctl("roster", "approve", json.loads(proposed.stdout)["id"], *at)
-            for done in proposed, approved:
-                self.assertEqual(re.findall("bob|carol|dave", done.stderr), ["dave"])
-
-
 if __name__ == "__main__":
     unittest.main()

@@ -3,8 +3,10 @@
 import re
 import unittest
 
+from cluster import set_version, version_in
 from exit_statuses import CONFIGURATION
 from programs import ROOT
+from releases import commands_of_upgrade
 from up_home import Home
 
 PODS = [f"decentd-{number}" for number in range(4)]
@@ -77,11 +79,23 @@ class PodRosters(unittest.TestCase):
         self.plan("a", "b", "c")
         self.assertEqual(shown(), (["we", "we", "we", ""], "geometric_median", 3))
 
-        # The pods can have an image that lacks the newest version.
-        old = re.sub(r"(?m)^version: \d+", "version: 7", self.first)
-        (self.path / "roster/roster.yaml").write_text(old)
-        self.assertIn("--image", self.plan(*paper, expect=CONFIGURATION).stderr)
+    def test_an_older_roster_is_upgraded_only_with_a_new_image_and_without_guests(self):
+        file = self.path / "roster/roster.yaml"
+        set_version(file, 7)
+        old = self.first = self.stored()
+        self.assertIn("--image", self.plan("--same-image", expect=CONFIGURATION).stderr)
         self.assertEqual(self.stored(), old)
+        for words in (), ("--same-image",):
+            self.plan(*words)
+            self.assertEqual((version_in(file), self.stored("earlier-1")), (8, old))
+            self.assertIn("epoch: 2\n", self.stored())
+
+        file.write_text(old)
+        self.home.run("roster", "add", "--roster", file, self.new_card("erin").strip())
+        with_guest = self.stored()
+        for words in (), ("--same-image",):
+            self.assertEqual(len(commands_of_upgrade(self.plan(*words).stderr)), 2)
+            self.assertEqual(self.stored(), with_guest)
 
     def test_a_member_keeps_the_name_that_a_proposal_gave(self):
         self.report(PODS, self.proposal().replace("name: decentd-1", "name: zoe"))

@@ -8,6 +8,7 @@ import subprocess
 import time
 import unittest
 
+from cluster import set_version
 from exit_statuses import CONFIGURATION, UNREACHABLE
 from operators import Member
 from programs import program
@@ -231,11 +232,11 @@ class WorkingCouncil(unittest.TestCase):
 
     def test_no_command_overwrites_the_roster_of_a_node(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
-        hub.run("roster", "create", "--roster-version", 3, "--out", "old", hub.card, alice.card)
+        hub.run("roster", "create", "--out", "old", hub.card, alice.card)
+        set_version(hub.home / "old", 3)
         line = hub.run("roster", "line", "--roster", "old").stdout
         for member in members:
             member.run("join", line, "--wait", 0)
-        alice.run("ask", QUESTION, "--save", "proof")
         before = alice.roster()
         (hub.home / "link.yaml").symlink_to(alice.home / "roster.yaml")
         for member, *command in [
@@ -251,7 +252,6 @@ class WorkingCouncil(unittest.TestCase):
             member.run("roster", "approve", proposal["id"])
         alice.wait(lambda: alice.roster()["rule"] == "members_first", "has switched")
         self.assertEqual(alice.json("ask", QUESTION)["roster_epoch"], 2)
-        alice.run("verify", "proof")
 
     def test_no_command_overwrites_the_roster_of_up_or_of_a_client(self):
         home = Home(self)

@@ -1,8 +1,9 @@
-"""These programs repair the volumes that Compose and the pods of b97075aa have left."""
+"""These programs repair and upgrade the volumes that Compose and the pods of b97075aa have left."""
 
 import shutil
 import unittest
 
+from cluster import version_in
 from fake_model import ANSWER
 from programs import ROOT
 from releases import PRESENT
@@ -13,7 +14,7 @@ from stored_volumes import may_set_up
 @unittest.skipUnless(may_set_up(), "this test needs the right to mount a file")
 class Repaired(unittest.TestCase):
     def check(self, council, nodes, replies):
-        """The changed model answers, and all rounds open."""
+        """The changed model answers under the approved rule, and all rounds open."""
         for node in nodes:
             node.wait_ready()
         reply = nodes[0].ask()
@@ -21,6 +22,9 @@ class Repaired(unittest.TestCase):
         called = {number for number, kind in council.machine.models.requests if kind == ANSWER}
         self.assertEqual(called, {1, 2, 3})
         nodes[1].check_rounds([*replies, reply])
+        for node in nodes:
+            self.assertIn(PATIENCE, (node.folder / "roster.yaml").read_text())
+            self.assertEqual(version_in(node.folder / "roster.yaml"), 8)
 
     def check_compose(self, council, replies):
         council.set_up(CHANGED_MODELS)
@@ -42,10 +46,7 @@ class Repaired(unittest.TestCase):
             council.report(pod)
         council.plan(*models)
         statefulset = (ROOT / "deploy/kubernetes/statefulset.yaml").read_text()
-        nodes = council.start(statefulset)
-        self.check(council, nodes, replies)
-        for node in nodes:
-            self.assertIn(PATIENCE, (node.folder / "roster.yaml").read_text())
+        self.check(council, council.start(statefulset), replies)
 
     def test_the_volumes_of_pods_with_a_rival_roster(self):
         council = Pods(self, PRESENT)

@@ -10,7 +10,8 @@ import stored_records
 import stored_reviews
 import stored_work
 from audits import audit, check_clean, logged_rounds, logs_with
-from exit_statuses import USAGE
+from cluster import version_in
+from exit_statuses import REFUSED, USAGE
 from fake_model import ANSWER, JUDGE, FakeModel, text_of
 from hook_events import decision_in, event
 from http_cluster import question
@@ -26,6 +27,7 @@ from releases import (
     WITH_HTTP,
     WITH_LIMITED_KEYS,
     WITH_NOTES,
+    WITH_OLDER_ROSTER,
     WITH_RECEIVERS,
     WITH_REVIEWS,
     WITH_ROLES,
@@ -55,6 +57,10 @@ class StoredReleases(unittest.TestCase):
                 self.assertCountEqual(logged_rounds(node), saved)
             council.agreed(saved)
             check_clean(audit(council, "--proofs"), len(saved), council.nodes)
+            if release in WITH_OLDER_ROSTER:
+                refused = PRESENT.run("ask", "Why?", *council.at(), expect=REFUSED)
+                council.upgrade_roster(refused.stderr)
+                self.assertEqual(version_in(council.roster), 8)
             asked = council.ask("Why?")
             self.assertEqual(asked["answer"], models.answer_of(0))
             council.agreed([asked["round_id"]])
@@ -257,6 +263,8 @@ class StoredReleases(unittest.TestCase):
         self.assertEqual(list(map(text_of, heard[::2])), [*stored_work.QUESTIONS, "And then?"])
 
         self.check_hook(home)
+        if council["roster_epoch"] == 2:  # the upgrade has replaced the proposal's roster
+            return
         for node in range(1, 5):
             folder = home.council / f"nodes/node{node}"
             home.run("roster", "approve", work["proposal"]["id"], "--dir", folder)
@@ -284,9 +292,7 @@ class StoredReleases(unittest.TestCase):
 
     def check_home(self, release, **variables):
         home = stored_home.restore(self, release)
-        settings = home.settings()
-        council = home.json("up", **variables)
-        self.assertEqual(home.settings(), settings)
+        council = stored_home.start(home, **variables)
         self.assertEqual([node["model"] for node in council["nodes"]], [*THREE, None])
         stored = json.loads((home.path / "proofs.json").read_text())
         self.assertEqual(
@@ -312,27 +318,6 @@ class StoredReleases(unittest.TestCase):
             home.servers[0].requests.count((0, ANSWER)), stored_home.QUESTIONS - stored_home.ASKED
         )
         return home, council
-
-    def test_up_moves_the_council_of_37bc397_to_version_4_on_request(self):
-        home = stored_home.restore(self, WITH_UP)
-        doctor = ("doctor", "--dir", home.council / "nodes/node1")
-
-        def state_of_rule():
-            findings = home.json(*doctor, expect=None)["findings"]
-            return next(one["state"] for one in findings if one["subject"] == "rule")
-
-        self.assertEqual(state_of_rule(), "warning")
-        council = home.json("up", "--upgrade")
-        self.assertEqual(council["roster_epoch"], 2)
-        self.assertEqual(home.json("up", "--upgrade"), council)
-        self.assertEqual(
-            {node["name"]: stored_home.proof_digests(home, node) for node in council["nodes"]},
-            json.loads((home.path / "proofs.json").read_text()),
-        )
-        self.assertTrue(home.json("verify", "reply.json")["authenticated"])
-        asked = home.ask()
-        self.assertEqual((asked["rule"], asked["roster_epoch"]), ("members_first", 2))
-        self.assertEqual(state_of_rule(), "ok")
 
     def test_both_programs_show_the_commit(self):
         for name in ("decentd", "decentctl"):

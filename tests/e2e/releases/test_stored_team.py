@@ -47,9 +47,7 @@ class StoredTeam(unittest.TestCase):
         archive = stored_team.archive_of(self.release)
         stored_team.move(home, stored_home.extract(archive, home, stored_team.MODELS))
         self.stored = json.loads((home.path / "team.json").read_text())
-        settings = home.settings()
-        self.nodes = home.json("up", "--no-test")["nodes"]
-        self.assertEqual(home.settings(), settings)
+        self.nodes = stored_home.start(home, "--no-test")["nodes"]
 
     def check_output(self, command, now):
         """The output keeps the stored one's documented fields, with their types or with null."""

@@ -29,7 +29,7 @@ const optionOf = ({ value, label, price }) => h('option', { value }, [label, pri
 export class MemberPicker {
   /** changed(isSolo) runs after the user has changed `choice`. `isSolo`: the user has clicked one model of the menu. */
   constructor(choice, changed, signal) {
-    Object.assign(this, { changed, signal, nodes: [], canChoose: false, prices: null, boxes: new Map() });
+    Object.assign(this, { changed, signal, nodes: [], prices: null, boxes: new Map() });
     // With `onchange`, the form's earlier `input` would draw the old choice again.
     this.menu = h('select', {
       'aria-label': 'Model', title: 'The model, and the estimated price of a short question', oninput: () => this.onMenu(),
@@ -55,9 +55,9 @@ export class MemberPicker {
   /** Reads the members and their prices again. */
   async load() {
     try {
-      const { data, can_choose: canChoose, key_members: permitted } = await get('/v1/nodes', this.signal);
+      const { data, key_members: permitted } = await get('/v1/nodes', this.signal);
       const mayAsk = ({ name }) => !permitted || permitted.some((one) => one.name === name);
-      Object.assign(this, { nodes: data.filter((node) => (node.worker || node.evaluator) && mayAsk(node)), canChoose });
+      Object.assign(this, { nodes: data.filter((node) => (node.worker || node.evaluator) && mayAsk(node)) });
       this.drawPanel();
       this.set(this.choice);
     } catch (error) {
@@ -84,7 +84,7 @@ export class MemberPicker {
   }
 
   drawMenu() {
-    const { choice, nodes, prices } = this, solos = this.canChoose ? nodes.filter(({ worker }) => worker) : [];
+    const { choice, nodes, prices } = this, solos = nodes.filter(({ worker }) => worker);
     const chosen = choice?.length === 1 && solos.find((node) => isSame(choice[0], entryOf(node)));
     // The estimates are those of the policy `decent`, which a click on another model restores.
     const plainPrices = this.policy === 'decent' ? prices : null;
@@ -106,12 +106,12 @@ export class MemberPicker {
   }
 
   drawPanel() {
-    const { nodes, canChoose } = this, members = JSON.stringify([canChoose, nodes.map((node) => [entryOf(node), node.up])]);
+    const { nodes } = this, members = JSON.stringify(nodes.map((node) => [entryOf(node), node.up]));
     if (members === this.shownMembers) return;  // a box can have the focus
     this.shownMembers = members;
     this.boxes.clear();
     const row = (node) => {
-      const box = h('input', { type: 'checkbox', disabled: !canChoose, onchange: () => this.onBox() });
+      const box = h('input', { type: 'checkbox', onchange: () => this.onBox() });
       this.boxes.set(entryOf(node), box);
       return h('label', {}, box, h('span', {}, member(node.model_family, node.name),
         !node.up && [' ', h('span', { class: 'badge' }, 'offline')], h('small', {}, rolesOf(node))));
@@ -120,9 +120,8 @@ export class MemberPicker {
     fill(this.panel, h('strong', {}, 'Only these members'),
       gone.length > 0 && h('p', { class: 'notice warn' }, 'The council no longer has ',
         gone.map(({ model, name }, i) => [i > 0 && ', ', member(model, name)]), '. Choose again.'),
-      h('p', { class: 'hint' }, canChoose
-        ? 'Only the chosen members\' providers receive the conversation. All nodes still vote, and store it.'
-        : ['This council\'s roster is too old for a choice. See ', h('code', {}, 'decentctl roster upgrade'), '.']),
+      h('p', { class: 'hint' },
+        'Only the chosen members\' providers receive the conversation. All nodes still vote, and store it.'),
       h('div', { class: 'choices' }, nodes.map(row)));
   }
 }

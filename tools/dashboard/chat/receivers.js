@@ -58,7 +58,7 @@ export function followsAfter(turns) {
 }
 
 /** The fields of a turn before its first request. Throws an Error with `consent` if it needs one. */
-export async function addressed({ members, follows }, { data, can_choose: canChoose }, signal) {
+export async function addressed({ members, follows }, { data }, signal) {
   const present = membersOf(data);
   if (members) {
     const left = members.filter((one) => isIn(present, one));
@@ -69,7 +69,7 @@ export async function addressed({ members, follows }, { data, can_choose: canCho
   if (follows?.round && hasChanged) known = membersOf(await nodesInProof(follows.round, signal));
   const further = present.filter((one) => !isIn(known, one));
   if (further.length === 0) return { receivers: present };
-  const left = canChoose ? present.filter((one) => isIn(known, one)) : [];
+  const left = present.filter((one) => isIn(known, one));
   throw Object.assign(new Error('the council has new members'), { consent: { further, left, present } });
 }
 

@@ -139,7 +139,7 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
   if (Screen::Of(STDERR_FILENO).terminal) context.err << "\r";  // over the echo "^C"
   std::string_view state = "The round continues on the nodes.\n";
   if (Interruption::ByPerson() || options.cancels()) {
-    const auto cancelled = CancelRound(asker.NodesFor(round), &asker.key, asker.trusted, round);
+    const auto cancelled = CancelRound(asker.NodesFor(round), &asker.key, round);
     if (cancelled.ok()) {
       // A round that needs no further call still ends with its answer.
       context.err << (cancelled->cancelled ? "Cancelled the round. For details, run: "

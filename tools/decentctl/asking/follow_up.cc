@@ -302,10 +302,7 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
   const bool is_solo = earlier.is_solo || !earlier.check.turns.empty();
   const bool is_plain = options.model.empty() && query.committee == 0 &&
                         query.min_confidence < ConfidenceLevel::kLow && query.offer.tools.empty();
-  if (is_solo && is_plain && query.asked().size() == 1 &&
-      setup.roster->Allows(Feature::kLoneMember)) {
-    query.policy = kSoloModelName;
-  }
+  if (is_solo && is_plain && query.asked().size() == 1) query.policy = kSoloModelName;
   if (earlier.stopped && !options.replaces && earlier.last.is_unanswered) {
     context.Warn(
         "the conversation still has your stopped question; --replace or --forget drops it");

@@ -31,7 +31,6 @@ std::string LimitToKnown(const Roster& roster, const AudienceChange& change, New
   if (change.left.empty() && change.lost.empty()) return "its earlier receivers are unknown";
   if (change.left.empty()) return Concat("it went only to ", ListOfModels(change.lost));
   absl::Status limited = query.Choose(&roster, Choice::Of(change.left));
-  if (absl::IsUnimplemented(limited)) return MessageOf(limited) + " or 'decentctl up --upgrade'";
   if (limited.ok()) limited = CheckChoice(roster, query);
   return MessageOf(limited);
 }

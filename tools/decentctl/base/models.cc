@@ -190,7 +190,7 @@ class Examination {
                             {NodeIndex{1}, Sha256(kAbsurd), kAbsurd}},
                            roster_.parameters().criteria};
       request.schedule = Within(std::min(limit_, TimeLimit(roster_.parameters().sheet)));
-      request.overall = roster_.Allows(Feature::kClaims);
+      request.overall = true;
       models_.Judge(std::move(request), std::move(done));
     });
     if (const auto* abstain = std::get_if<Abstain>(&reply[0].result)) {
@@ -252,7 +252,7 @@ class Examination {
                 {NodeIndex{static_cast<uint16_t>(author)}, Sha256(text), std::move(text)});
           }
           request.schedule = Within(TimeLimit(deadlines));
-          request.overall = roster_.Allows(Feature::kClaims);
+          request.overall = true;
           models_.Judge(std::move(request), std::move(done));
         });
     Load load{Phase::kSheet, absl::StrCat(answers, " answers of ", tokens, " tokens")};

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/asking/old_roster.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/node_config.h"
@@ -122,7 +123,7 @@ absl::Status CheckOwnCouncil(const OnlineSetup& setup, const Invocation& invocat
       LoadRoster(setup.roster_file).value_or(*setup.roster).cluster_id() !=
           setup.roster->cluster_id()) {
     return absl::FailedPreconditionError(
-        "the council has started, and your edits have changed its roster; repeat the command");
+        "the council has started with a new roster; repeat the command");
   }
   const auto is_member = [&](const PublicKey& key) { return setup.roster->FindKey(key).has_value(); };
   if (!keys.ok() || std::ranges::any_of(keys->value, is_member)) return absl::OkStatus();
@@ -262,6 +263,9 @@ ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
   if (IsUnreachable(status)) {
     return context.Fail(ExitCode::kUnreachable,
                         up::WithAdviceToStart(MessageOf(status), context.invocation));
+  }
+  if (IsRosterTooOld(status)) {
+    return context.Fail(ExitCode::kRefused, context.invocation.WithFlagsInAdvice(MessageOf(status)));
   }
   switch (status.code()) {
     case absl::StatusCode::kNotFound:

@@ -78,10 +78,8 @@ absl::StatusOr<Audience> InstalledJudges(const OnlineSetup& setup, const HookOpt
   }
   const AudienceChange change = CompareAudience(roster, *judges, QueryForJudges());
   if (!change.lost.empty()) return LostJudge(ListOfModels(change.lost));
-  const bool can_ask = change.further.empty() || roster.Allows(Feature::kChosenMembers);
-  if (can_ask && !change.left.empty()) return judges;
-  return NeedsInstallation("the council's roster is too old to leave out " +
-                           ListOfModels(change.further));
+  if (change.left.empty()) return NeedsInstallation("the hook names no judge of this council");
+  return judges;
 }
 
 std::string LeftOutJudges(const Roster& roster, const Audience& judges) {

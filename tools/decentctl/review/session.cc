@@ -424,8 +424,6 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
   const Roster* roster = setup->trusted();
   if (roster == nullptr)
     return context.Fail(ExitCode::kUsage, "a review needs a trusted roster; use --roster");
-  if (!roster->Allows(Feature::kReview))
-    return context.Fail(ExitCode::kUsage, NeedsNewerRoster(Feature::kReview));
   InquiryRequest request;
   request.policy = kReviewModelName;
   request.cost_limits = options.cost_limits;

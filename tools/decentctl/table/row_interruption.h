@@ -25,7 +25,7 @@ class RowInterruption {
     if (left_ || std::exchange(handled_, count) == count) return left_;
     const CouncilClients nodes = asker_.NodesFor(round_);
     if (count > 1 || HoldAllCalls(nodes, round_)) {
-      const auto round = CancelRound(nodes, &asker_.key, asker_.trusted, round_);
+      const auto round = CancelRound(nodes, &asker_.key, round_);
       if (!round.ok()) note_("Open rounds continue: " + MessageOf(round.status()));
       left_ = round.ok() || count > 1;
     }

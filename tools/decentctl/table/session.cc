@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "node/asking/council_models.h"
+#include "node/asking/old_roster.h"
 #include "node/council/rounds_with_costs.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
@@ -249,7 +250,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
                         "no trusted roster; use --roster, or run 'decentctl client init'");
   }
   const Roster& roster = **trusted;
-  options.base.wait_for_all = roster.Allows(Feature::kWaitForAll) && !options.no_wait;
+  options.base.wait_for_all = !options.no_wait;
   absl::Status known = ApplyModelFlag(options.model, &roster, options.base);
   if (known.ok()) known = ApplyMembersFlag(options.members, &roster, options.base);
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
@@ -348,6 +349,9 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   if (!options.estimate && (options.offline || run.remaining() == 0)) return std::optional<Stop>();
   const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
   if (!setup.ok()) return context.Fail(setup.status());
+  if (absl::Status recent = CheckRosterVersion(roster.parameters().version); !recent.ok()) {
+    return FailOfCouncil(recent, context);  // before the user agrees to the cost
+  }
   const absl::StatusOr<Cost> each = ShowEstimate(context, options, *setup, run);
   if (!each.ok()) return FailOfCouncil(each.status(), context);
   if (options.estimate) return ExitCode::kOk;

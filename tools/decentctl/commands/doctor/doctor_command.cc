@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "node/asking/old_roster.h"
 #include "node/asking/stopped_role.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_words.h"
@@ -23,7 +24,6 @@
 #include "tools/decentctl/commands/doctor/machine.h"
 #include "tools/decentctl/commands/doctor/members.h"
 #include "tools/decentctl/commands/doctor/roster.h"
-#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -148,31 +148,22 @@ Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten,
 
 std::string RuleWithBounds(const Roster& roster) {
   std::string rule = RuleName(roster.parameters().rule);
-  if (!roster.parameters().majority || !roster.Allows(Feature::kBoundsOfRoles)) return rule;
+  if (!roster.parameters().majority) return rule;
   return Concat(rule, "; its verdicts assume at most ",
                 FormatCount(roster.faulty_in_role(Phase::kAnswer), "faulty worker"), " and ",
                 FormatCount(roster.faulty_in_role(Phase::kSheet), "faulty evaluator"));
 }
 
 Finding CheckRule(const Roster& roster, const Invocation& invocation) {
-  const Rule rule = roster.parameters().rule;
-  if (rule == Rule::kUnsafeMean) {
+  if (const absl::Status recent = CheckRosterVersion(roster.parameters().version); !recent.ok()) {
+    return {State::kFailure, "roster version", "the council refuses new questions",
+            invocation.WithFlagsInAdvice(MessageOf(recent))};
+  }
+  if (roster.parameters().rule == Rule::kUnsafeMean) {
     return {State::kWarning, "rule", "with unsafe_mean, a single evaluator can choose the winner",
             Concat("run '", invocation.Advised("roster upgrade --rule members_first"), "'")};
   }
-  if (ReadsClaims(roster)) return {State::kOk, "rule", RuleWithBounds(roster), ""};
-  const char* risk = rule == Rule::kGuardedDuels
-                         ? "the judges' noise can let one member's text win against a result that "
-                           "the others share"
-                         : "one member's answer can win against a result that the others share; "
-                           "nodes withhold such a tool call";
-  const bool is_default = rule == DefaultRuleOf(roster.parameters().version);
-  if (!is_default) risk = "this roster's version can overlook that members share a result";
-  return {State::kWarning, "rule", Concat("with ", RuleName(rule), ", ", risk),
-          Concat("when all nodes run version ", kRosterReleases[0].release, ", ",
-                 is_default ? "change to members_first" : "upgrade the roster", ": '",
-                 invocation.Advised("roster upgrade"), "', or '",
-                 invocation.Advised("up --upgrade"), "' for a council of 'up'")};
+  return {State::kOk, "rule", RuleWithBounds(roster), ""};
 }
 
 void Print(const Findings& findings, const Context& context) {

@@ -13,6 +13,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "crypto/ed25519_signer.h"
+#include "node/asking/old_roster.h"
 #include "node/config/model_name.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/spending_setup.h"
@@ -163,15 +164,15 @@ absl::Status PlanFaulty(const DrillArguments& arguments, const Roster& scratch, 
 // INVALID_ARGUMENT refers to the command line, other errors to the configuration.
 absl::StatusOr<Plan> MakePlan(const DrillArguments& arguments, const NodeConfig& config,
                               const Roster& real) {
+  if (absl::Status recent = CheckRosterVersion(real.parameters().version); !recent.ok()) {
+    return recent;
+  }
   Plan plan;
   plan.rounds = arguments.rounds;
   plan.scratch.real = NodesOfUp(config, real);
   plan.scratch.parameters = real.parameters();
   for (const drill::AttackWords& words : drill::Attacks()) {
     if (words.name == arguments.attack) plan.scratch.attack = words.attack;
-  }
-  if (plan.scratch.attack == drill::Attack::kMerge && !real.Allows(Feature::kSecondPass)) {
-    return absl::FailedPreconditionError(NeedsNewerRoster(Feature::kSecondPass));
   }
   if (absl::Status lie = drill::CheckLie(arguments.lie); !lie.ok()) {
     return InvalidArgument("--lie: ", MessageOf(lie));

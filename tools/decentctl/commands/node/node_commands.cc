@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "node/asking/old_roster.h"
 #include "node/council/roster_standing.h"
 #include "node/json/members.h"
 #include "node/report/json.h"
@@ -332,6 +333,16 @@ bool AcceptsQuestionsOf(const NodeStatus& status, const Roster& roster) {
          });
 }
 
+// The refusal that a new question would get because of the version of the node's present roster.
+absl::Status CheckVersionOfPresentRoster(const NodeStatus& status, const OnlineSetup& setup) {
+  if (setup.roster && setup.roster->cluster_id() == status.cluster_id) {
+    return CheckRosterVersion(setup.roster->parameters().version);
+  }
+  const auto own = std::ranges::find(status.rosters, status.cluster_id, &RosterStatus::cluster_id);
+  if (own == status.rosters.end() || own->version == 0) return absl::OkStatus();
+  return CheckRosterVersion(own->version);
+}
+
 // Empty if the user has named the nodes.
 std::string FolderOfCouncil(const OnlineOptions& options) {
   if (!options.nodes.empty()) return "";
@@ -345,6 +356,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
   std::vector<NodeNotes> reports;        // of each node in `reached`, for the short report
   Json nodes = Json::array();
   std::vector<std::pair<std::string, absl::Status>> failures;
+  absl::Status recent;
   for (const auto& client : setup.clients) {
     const absl::StatusOr<NodeStatus> status = client->GetStatus();
     if (!status.ok()) {
@@ -354,6 +366,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
                        {"error", std::string(status.status().message())}});
       continue;
     }
+    recent.Update(CheckVersionOfPresentRoster(*status, setup));
     if (setup.roster && !AcceptsQuestionsOf(*status, *setup.roster)) {
       context.Warn(absl::StrCat(client->url(), " rejects questions for your roster of epoch ",
                                 setup.roster->epoch(), " (", setup.roster->cluster_id().Hex(),
@@ -422,7 +435,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
         std::ranges::any_of(failures, [](const auto& one) { return IsUnreachable(one.second); });
     context.Warn(has_stopped ? up::WithAdviceToStart(reasons, context.invocation) : reasons);
   }
-  return ExitCode::kOk;
+  return recent.ok() ? ExitCode::kOk : FailOfCouncil(recent, context);
 }
 
 ExitCode Peers(const Context& context, const OnlineOptions& options, const OnlineSetup& setup) {

@@ -9,6 +9,7 @@
 
 #include "absl/time/clock.h"
 #include "crypto/keyfile.h"
+#include "node/asking/old_roster.h"
 #include "node/config/card.h"
 #include "node/config/client_config.h"
 #include "node/config/earlier_rosters.h"
@@ -121,10 +122,12 @@ class Joiner {
     const Roster pasted = *roster;
     const bool is_restart = stored.ok() && IsPresentOrEarlier(config_, *stored, *roster);
     if (is_restart) roster = stored;
+    absl::Status status = stored.ok() ? CheckKeepsVersion(*stored, *roster) : absl::OkStatus();
+    if (!status.ok()) return context_.Fail(status);
 
     ShowBeforeUse(stored, *roster);
     if (const auto warning = UnlimitedSpendingWarning(config_)) context_.Warn(*warning);
-    absl::Status status = MarkDatabaseIfLost();
+    status = MarkDatabaseIfLost();
     if (!status.ok()) return context_.Fail(status);
     if (!stored.ok()) {
       if (IsRisky(*roster, *roster)) status = Consent("Join with this roster?", /*risky=*/true);
@@ -141,6 +144,10 @@ class Joiner {
     CheckOwnEntry(*roster);
     const JoinedNode joined = WaitForPeers(*roster);
     WarnOfPeers(*roster, joined, is_restart);
+    if (const absl::Status recent = CheckRosterVersion(roster->parameters().version);
+        !recent.ok()) {
+      context_.Warn(context_.invocation.WithFlagsInAdvice(MessageOf(recent)));
+    }
     // The home folder of the service's user is its database.
     const bool in_database =
         LocalClientLink(ProcessEnvironment()).starts_with(config_.data_directory + "/");

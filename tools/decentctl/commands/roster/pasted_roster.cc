@@ -133,14 +133,17 @@ class RosterFinder {
     if (!founded.ok() || !stored.ok() || IsPresentOrEarlier(config_, *stored, *founded)) {
       return founded;
     }
-    // An earlier release can have founded the council from the same cards, with its own defaults.
-    RosterParameters older = founded->parameters();
-    for (; older.Allows(Feature::kMembersFirst); --older.version) {
-      for (const bool majority : {true, false}) {
-        older.majority = majority;
-        absl::StatusOr<Roster> roster = MakeRoster(pasted_.epoch, founded->nodes(), older);
-        if (roster.ok() && IsPresentOrEarlier(config_, *stored, *roster)) return roster;
-      }
+    // The node can have been founded from the same cards, with the defaults of another release.
+    std::vector<std::string> files = EarlierRosterFiles(config_.roster);
+    files.push_back(config_.roster);
+    for (const std::string& file : files) {
+      const absl::StatusOr<Roster> used = LoadRoster(file);
+      if (!used.ok()) continue;
+      RosterParameters defaults = founded->parameters();
+      defaults.version = used->parameters().version;
+      defaults.majority = used->parameters().majority;
+      absl::StatusOr<Roster> roster = MakeRoster(pasted_.epoch, founded->nodes(), defaults);
+      if (roster.ok() && roster->cluster_id() == used->cluster_id()) return roster;
     }
     return founded;
   }

@@ -16,12 +16,13 @@
 #include "node/config/roster_words.h"
 #include "node/text/text.h"
 #include "tools/decentctl/base/cards.h"
+#include "tools/decentctl/base/rule_option.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/roster/live_roster.h"
-#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {
@@ -35,8 +36,8 @@ struct RosterArguments {
   std::string line;
   std::string out;  // empty: a change replaces `file`
   std::vector<std::string> names;
-  std::string rule;  // empty: the default of the version
-  int version = 0;   // 0: not given
+  std::string rule;  // empty: not given
+  int version = kNewestRosterVersion;
   std::optional<bool> majority{};  // no value: the default
   bool json = false;
 };
@@ -47,26 +48,12 @@ constexpr std::string_view kNextAfterChange =
     "2. When 'decentctl roster status' shows enough nodes, give the file to all clients.\n"
     "3. Each operator runs 'decentctl roster retire'.\n";
 
-int ChosenVersion(const RosterArguments& arguments) {
-  return arguments.version == 0 ? kNewestRosterVersion : arguments.version;
-}
-
 // For an upgrade that has kept another rule than the default.
 std::string KeptRule(const RosterArguments& arguments, const RosterParameters& next) {
   const std::string usual = RuleName(DefaultRuleOf(next.version));
   if (!arguments.rule.empty() || RuleName(next.rule) == usual) return "";
   return Concat("The rule ", RuleName(next.rule), " stays. The default is ", usual,
                 ", which --rule ", usual, " selects.");
-}
-
-std::string NeededRelease(const Roster& roster) {
-  if (!roster.Allows(Feature::kMembersFirst)) return "";
-  const RosterRelease* own =
-      std::ranges::find(kRosterReleases, roster.parameters().version, &RosterRelease::version);
-  const RosterRelease* previous = own + 1;
-  return Concat("\nVersion ", own->version, " needs decentd ", own->release,
-                " on all members and clients. If some are older, use --roster-version ",
-                previous->version, ", which needs ", previous->release, ".\n");
 }
 
 ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
@@ -76,7 +63,7 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
   std::stable_sort(nodes->begin(), nodes->end(),
                    [](const RosterNode& a, const RosterNode& b) { return a.name < b.name; });
   RosterParameters parameters = NewRosterParameters();
-  parameters.version = ChosenVersion(arguments);
+  parameters.version = arguments.version;
   parameters.rule = RuleFromName(arguments.rule).value_or(DefaultRuleOf(parameters.version));
   parameters.majority = arguments.majority.value_or(DefaultMajority(*nodes, parameters));
   const absl::StatusOr<Roster> roster = MakeRoster(1, *std::move(nodes), std::move(parameters));
@@ -89,7 +76,7 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
   if (!written.ok()) return context.Fail(written);
   context.out << RosterInWords(*roster);
   context.err
-      << NeededRelease(*roster) << "\nCreated " << arguments.file
+      << "\nCreated " << arguments.file
       << ".\nNext: check its parameters, because a later change creates a new cluster. Then give "
          "the file to all operators and clients.\n";
   return ExitCode::kOk;
@@ -98,10 +85,13 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
 OtherStep StepInstead(std::string_view option, const RosterArguments& arguments,
                       const RosterParameters& next) {
   if (option == "--set") {
-    const char* majority = next.majority ? " majority=true" : " majority=false";
-    return {Concat("--set version=", next.version, " rule=", RuleName(next.rule),
-                   next.Allows(Feature::kMajority) ? majority : ""),
-            "--upgrade"};
+    OtherStep step{Concat("--set version=", next.version), "--upgrade"};
+    if (!arguments.rule.empty()) {
+      Append(step.proposal, " rule=", arguments.rule);
+      Append(step.up, " --rule ", arguments.rule);
+    }
+    if (arguments.majority) Append(step.proposal, " majority=", next.majority ? "true" : "false");
+    return step;
   }
   OtherStep step{std::string(option), "MODEL..."};
   for (const std::string& word : option == "--remove" ? arguments.names : arguments.cards) {
@@ -133,14 +123,9 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context,
   RosterParameters parameters = before->parameters();
   if (upgrade) {
     const RosterParameters& present = before->parameters();
-    if (ChosenVersion(arguments) < present.version) {
-      return context.Fail(ExitCode::kConfiguration,
-                          Concat(file, " already has version ", present.version));
-    }
-    Upgrade(parameters, ChosenVersion(arguments));
+    parameters = Upgraded(*before, std::max(arguments.version, present.version)).parameters();
     parameters.rule = RuleFromName(arguments.rule).value_or(parameters.rule);
-    parameters.majority =
-        arguments.majority.value_or(present.majority || DefaultMajority(nodes, parameters));
+    parameters.majority = arguments.majority.value_or(parameters.majority);
     if (const std::string kept = KeptRule(arguments, parameters); !kept.empty()) {
       context.err << kept << "\n";
     }
@@ -173,7 +158,7 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context,
   }
   if (!written.ok()) return context.Fail(written);
   context.out << RosterInWords(*after);
-  context.err << (upgrade ? NeededRelease(*after) : "") << kNextAfterChange;
+  context.err << kNextAfterChange;
   return ExitCode::kOk;
 }
 
@@ -267,21 +252,16 @@ void AddCardOptions(CLI::App* command, RosterArguments& arguments) {
 }
 
 void AddRuleOptions(CLI::App* command, RosterArguments& arguments, std::string_view usual_rule) {
-  std::vector<int> versions;
-  std::vector<std::string> needs;
-  for (const auto& [version, release] : kRosterReleases) {
-    versions.insert(versions.begin(), version);
-    needs.push_back(Concat(version, " needs ", release));
-  }
-  command
-      ->add_option("--rule", arguments.rule,
-                   Concat("Aggregation rule, which selects the winner (default: ", usual_rule, ")"))
-      ->check(CLI::IsMember(RuleNames()));
-  command
-      ->add_option("--roster-version", arguments.version,
-                   Concat("Version for members and clients of older releases: ", Join(needs, ", "),
-                          " (default: ", kNewestRosterVersion, ")"))
-      ->check(CLI::IsMember(versions));
+  AddRuleOption(command, arguments.rule, usual_rule);
+  command->add_option("--roster-version", arguments.version, "Version of the roster")
+      ->capture_default_str()
+      ->check([](const std::string& text) -> std::string {
+        int version = 0;
+        const bool is_known = ParseNumber(text, version) && version <= kNewestRosterVersion;
+        if (is_known && version >= kMinRosterVersionToAsk) return "";
+        return Concat("expected ", kNewestRosterVersion,
+                      ", because a council with an older roster refuses new questions");
+      });
   CLI::Option* majority = command->add_flag_callback(
       "--majority", [&arguments] { arguments.majority = true; },
       "An honest majority of the models suffices (default: with three or more models)");
@@ -318,7 +298,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   CLI::App* create =
       roster->add_subcommand("create", "Create a roster from the cards of the nodes");
   create->add_option("--out", arguments->file, "New file for the roster")->capture_default_str();
-  AddRuleOptions(create, *arguments, "members_first, or the newest rule of --roster-version");
+  AddRuleOptions(create, *arguments, "members_first");
   AddCardOptions(create, *arguments);
   SetExamples(create, {"decentctl roster create --out roster.yaml alice/node.card bob/node.card",
                        "decentctl roster create \"$ALICE\" \"$BOB\" \"$CAROL\" \"$DAVE\""});
@@ -347,8 +327,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
 
   CLI::App* upgrade = roster->add_subcommand(
       "upgrade", Concat("Change a roster to version ", kNewestRosterVersion,
-                        " and increment its epoch; all nodes need decentd ",
-                        kRosterReleases[0].release));
+                        " and increment its epoch"));
   AddChangeOptions(upgrade, *arguments);
   AddRuleOptions(upgrade, *arguments, "the present one, unless it is an older version's default");
   SetExamples(upgrade, {"decentctl roster upgrade --roster roster.yaml --out next.yaml"});

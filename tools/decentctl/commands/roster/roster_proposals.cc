@@ -23,7 +23,6 @@
 #include "tools/decentctl/base/cards.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
-#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/view/roster_effects.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -73,7 +72,11 @@ absl::StatusOr<std::vector<RosterNode>> ChangedNodes(const ProposalArguments& ar
   return nodes;
 }
 
-bool SetsMajority(const std::string& rule) { return Trim(Split(rule, '=').front()) == "majority"; }
+bool SetsRule(const ProposalArguments& arguments, std::string_view name) {
+  return std::ranges::any_of(arguments.rules, [&](const std::string& rule) {
+    return Trim(Split(rule, '=').front()) == name;
+  });
+}
 
 absl::StatusOr<Roster> Proposed(const ProposalArguments& arguments, const Roster& present,
                                 const std::string& self) {
@@ -86,8 +89,17 @@ absl::StatusOr<Roster> Proposed(const ProposalArguments& arguments, const Roster
   }
   absl::StatusOr<Roster> next = WithRules(*base, arguments.rules);
   if (!next.ok()) return next;
+  if (absl::Status kept = CheckKeepsVersion(present, *next); !kept.ok()) return kept;
   RosterParameters parameters = next->parameters();
-  if (std::ranges::none_of(arguments.rules, SetsMajority)) {
+  if (SetsRule(arguments, "version")) {
+    if (parameters.version < kMinRosterVersionToAsk) {
+      return InvalidArgument("--set: expected version=", kNewestRosterVersion,
+                             ", because a council with an older roster refuses new questions");
+    }
+    base = Upgraded(*base, parameters.version);
+    if (!SetsRule(arguments, "rule")) parameters.rule = base->parameters().rule;
+  }
+  if (!SetsRule(arguments, "majority")) {
     parameters.majority = NextMajority(*base, *nodes, parameters);
   }
   const uint32_t epoch =
@@ -192,7 +204,6 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
   }
   const absl::StatusOr<RosterProposal> sent = SendProposal(arguments, node, config);
   if (!sent.ok()) return FailOfNode(sent.status(), context);
-  WarnOfOldPeers(*sent, config.roster, node, context);
   for (const RosterProposal& other : node.ListProposals().value_or(std::vector<RosterProposal>())) {
     if (other.id == sent->id || other.epoch != sent->epoch) continue;
     context.Warn(Concat("the proposal ", other.id,
@@ -285,7 +296,6 @@ ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig& config
                     const OperatorClient& node, const Context& context) {
   const auto approved = CheckAndApprove(arguments.id, config, node, context);
   if (!approved.ok()) return FailOfNode(approved.status(), context);
-  WarnOfOldPeers(*approved, config.roster, node, context);
   if (arguments.json) {
     context.out << DumpJson(ProposalWithEffects(*approved));
   } else if (approved->approvals_needed == 0) {

@@ -55,7 +55,7 @@ ExitCode RunCancel(const Context& context, const CancelOptions& options, const O
   const auto key = LoadClientKey(setup);
   if (!key.ok()) return context.Fail(key.status());
   absl::StatusOr<RoundSummary> round =
-      CancelRound(setup.clients, setup.config ? key->get() : nullptr, setup.TrustedFor(*id), *id);
+      CancelRound(setup.clients, setup.config ? key->get() : nullptr, *id);
   if (!round.ok()) {
     return FailOfCouncil({round.status().code(), PrintableLine(MessageOf(round.status()))},
                          context);

@@ -161,19 +161,6 @@ absl::Status PlanBudgetOfContainers(const Site& site, Plan& plan) {
   return PlanBudget(site, value, plan).status();
 }
 
-absl::StatusOr<bool> WantsUpgrade(const Site& site) {
-  const std::string value = SettingOfCompose("DECENTD_ROSTER_VERSION");
-  if (value.empty()) return false;
-  const int newest = NewRosterParameters().version;
-  const absl::StatusOr<Roster> stored = LoadRoster(site.RosterFile());
-  const int present = stored.ok() ? stored->parameters().version : newest;
-  int wanted = 0;
-  if (ParseNumber(value, wanted) && (wanted == newest || wanted == present))
-    return wanted > present;
-  return InvalidArgument("DECENTD_ROSTER_VERSION: expected ", newest, ", found '",
-                         OneLine(value, 40), "'; correct or remove this line of .env");
-}
-
 }  // namespace
 
 absl::Status CheckNoComment(const std::string& variable) {
@@ -184,12 +171,10 @@ absl::Status CheckNoComment(const std::string& variable) {
                          "in .env, move the comment to a line of its own");
 }
 
-absl::StatusOr<WantedRules> RulesOfDotEnv(const Site& site) {
-  const absl::StatusOr<bool> upgrade = WantsUpgrade(site);
-  if (!upgrade.ok()) return upgrade.status();
+absl::StatusOr<WantedRules> RulesOfDotEnv() {
   const std::string name = SettingOfCompose("DECENTD_RULE");
   const std::optional<Rule> rule = RuleFromName(name);
-  if (rule || name.empty()) return WantedRules{*upgrade, rule};
+  if (rule || name.empty()) return WantedRules{.rule = rule};
   return InvalidArgument("DECENTD_RULE: expected one of ", Join(RuleNames(), ", "), "; found '",
                          OneLine(name, 40), "'");
 }
@@ -270,8 +255,7 @@ std::vector<std::string> IgnoredKeys(const Site& site, const std::vector<Member>
 }
 
 void WarnOfComposeSettings(const Context& context) {
-  for (const char* name : {"DECENTD_MODELS", "DECENTD_BUDGET", "DECENTD_RULE",
-                           "DECENTD_ROSTER_VERSION", kEvaluators}) {
+  for (const char* name : {"DECENTD_MODELS", "DECENTD_BUDGET", "DECENTD_RULE", kEvaluators}) {
     if (DotEnvValue(name).empty()) continue;
     context.Warn(Concat("this command ignores the variable ", name, "; see its options in --help"));
   }

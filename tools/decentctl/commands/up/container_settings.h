@@ -13,9 +13,8 @@ namespace decentd::up {
 // Some readers of .env pass a comment on as the value, or as its end.
 absl::Status CheckNoComment(const std::string& variable);
 
-// Reads DECENTD_ROSTER_VERSION and DECENTD_RULE. The version counts only if it is newer than the
-// stored roster's, so its line can stay in .env.
-absl::StatusOr<WantedRules> RulesOfDotEnv(const Site& site);
+// Reads DECENTD_RULE.
+absl::StatusOr<WantedRules> RulesOfDotEnv();
 
 // Applies COUNCIL_API_KEY, DECENTD_BUDGET and DECENTD_SPARE_PORT, and gives each container a
 // client and a listener for the host.

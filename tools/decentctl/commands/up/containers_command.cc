@@ -48,7 +48,7 @@ struct ContainerArguments {
   int port = 8400;
   std::string pods{};
   std::vector<std::string> new_keys{};  // of these pods
-  bool report = false;
+  bool report = false, same_image = false;
 };
 
 // Refuses a key that only other servers have received, and adds the record to the plan.
@@ -183,12 +183,6 @@ void WarnOfContainers(const Site& site, const Plan& plan, const Context& context
                         config.name, "); if it does not start, follow 'A lost volume' in ",
                         "docs/operate/COMPOSE.md"));
   }
-  const int version = plan.roster.parameters().version, newest = NewRosterParameters().version;
-  if (version == newest) return;
-  context.Warn(Concat("the council has roster version ", version, "; for the newest one, ",
-                      site.secrets.empty()
-                          ? Concat("add the line DECENTD_ROSTER_VERSION=", newest, " to .env")
-                          : "run deploy/compose up --upgrade"));
 }
 
 absl::Status CheckVariablesOfSetup(const Context& context) {
@@ -206,10 +200,11 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
   }
   if (!arguments.pods.empty()) {
     WarnOfComposeSettings(context);
-    return SetUpPods(arguments.pods,
-                     {arguments.models, arguments.evaluators, RuleFromName(arguments.rule),
-                      arguments.new_keys, !arguments.no_test, arguments.reuse_keys},
-                     context);
+    return SetUpPods(
+        arguments.pods,
+        {arguments.models, arguments.evaluators, RuleFromName(arguments.rule), arguments.new_keys,
+         !arguments.no_test, arguments.reuse_keys, arguments.same_image},
+        context);
   }
   const Site site{.common = "/council",
                   .nodes = "/nodes",
@@ -235,9 +230,9 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
         "'docker compose up -d --force-recreate'");
     return absl::OkStatus();
   }
-  absl::StatusOr<WantedRules> rules = RulesOfDotEnv(site);
+  absl::StatusOr<WantedRules> rules = RulesOfDotEnv();
   if (!rules.ok()) return rules.status();
-  rules->upgrade |= arguments.upgrade;
+  rules->upgrade = arguments.upgrade;
   if (!arguments.rule.empty()) rules->rule = RuleFromName(arguments.rule);
   std::vector<std::string> models = arguments.models;
   if (models.empty()) {
@@ -304,10 +299,15 @@ void AddContainersCommand(CLI::App& app, Context& context) {
   command->add_option("--accept-new-key", arguments->new_keys, "Put this pod's key into the roster")
       ->allow_extra_args(false)
       ->needs("--pods");
+  command
+      ->add_flag("--same-image", arguments->same_image,
+                 "The pods keep their image, so fail instead of upgrading an older roster")
+      ->needs("--pods");
   command->add_flag("--report", arguments->report, "Only print the rosters of this pod")
       ->excludes("--pods", "--secrets", "MODEL");
   command
-      ->add_flag("--upgrade", arguments->upgrade, "Move the council to the newest roster version")
+      ->add_flag("--upgrade", arguments->upgrade,
+                 "Give a stored council the option majority, as a new one has it")
       ->excludes("--pods");
   command->add_flag("--reuse-keys", arguments->reuse_keys,
                     "Send a model's API key to another server than before");

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "node/asking/old_roster.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_plan.h"
 
@@ -69,12 +70,18 @@ void SkipApprovedEpochs(const RosterTarget& wanted, NextRoster& next) {
   next.roster = Roster(epoch, next.roster.nodes(), next.roster.parameters());
 }
 
-absl::Status CheckGuests(const std::vector<RosterNode>& guests, NextRoster& next) {
-  if (next.replaced.empty()) return absl::OkStatus();
+absl::Status CheckGuests(const RosterTarget& wanted, NextRoster& next) {
+  const auto has_approved = [&](const NodeRosters& node) {
+    return std::ranges::count(node.adopted, next.roster.cluster_id(), &Roster::cluster_id) > 0;
+  };
+  if (next.replaced.empty() || std::ranges::any_of(wanted.nodes, has_approved)) {
+    return absl::OkStatus();
+  }
+  const std::vector<RosterNode>& guests = wanted.seating.guests;
   if (std::ssize(guests) > next.roster.f()) {
     return absl::FailedPreconditionError(
-        "this change needs a new roster, whose quorum would depend on members outside these "
-        "containers; undo the change, and use 'decentctl roster propose'");
+        "this change needs a new roster, whose quorum would depend on members that run "
+        "elsewhere; undo the change, and use 'decentctl roster propose'");
   }
   for (const RosterNode& guest : guests) {
     next.warnings.push_back(Concat(guest.name,
@@ -119,10 +126,6 @@ bool HasSeparateRoles(const std::vector<RosterNode>& nodes) {
 RosterParameters NextParameters(const std::optional<Roster>& stored,
                                 const std::vector<RosterNode>& nodes) {
   RosterParameters parameters = stored ? stored->parameters() : NewRosterParameters();
-  if (!parameters.Allows(Feature::kGuardedDuels) && parameters.rule == RosterParameters().rule) {
-    parameters.rule = Rule::kGuardedDuels;
-  }
-  parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
   parameters.majority =
       stored ? NextMajority(*stored, nodes, parameters) : DefaultMajority(nodes, parameters);
   const int faulty_evaluators = std::exchange(parameters.faulty_evaluators, -1);
@@ -132,28 +135,26 @@ RosterParameters NextParameters(const std::optional<Roster>& stored,
   return parameters;
 }
 
-bool NeedsNewestVersion(const RosterTarget& wanted) {
-  if (!wanted.stored || wanted.stored->parameters().version == kNewestRosterVersion) return false;
+bool UpgradesRoster(const RosterTarget& wanted) {
+  if (!wanted.stored) return false;
+  const bool is_too_old = wanted.stored->parameters().version < kMinRosterVersionToAsk;
+  if (wanted.seating.guests.empty()) return is_too_old || wanted.upgrade;
   const Rule rule = wanted.stored->parameters().rule;
-  return wanted.rule.value_or(rule) != rule ||
-         (HasSeparateRoles(wanted.seating.Members()) && !HasSeparateRoles(wanted.stored->nodes()));
+  // An approved proposal also changes the file, but it raises the epoch.
+  const bool is_edited = wanted.applied && wanted.applied->epoch() >= wanted.stored->epoch() &&
+                         wanted.applied->cluster_id() != wanted.stored->cluster_id();
+  return is_too_old && (wanted.new_members || wanted.new_epoch || is_edited ||
+                        wanted.rule.value_or(rule) != rule);
 }
 
 absl::StatusOr<NextRoster> PlanNextRoster(const RosterTarget& wanted) {
   const std::optional<Roster>& stored = wanted.stored;
+  const std::optional<Roster> base = UpgradesRoster(wanted) ? Upgraded(*stored) : stored;
   std::vector<RosterNode> members = wanted.seating.Members();
   RosterParameters parameters =
-      stored && !wanted.new_members ? stored->parameters() : NextParameters(stored, members);
+      base && !wanted.new_members ? base->parameters() : NextParameters(base, members);
   bool changes = wanted.new_members || wanted.new_epoch;
-  const bool must_upgrade = !wanted.upgrade && NeedsNewestVersion(wanted);
-  if (must_upgrade || (wanted.upgrade && parameters.version != kNewestRosterVersion)) {
-    Upgrade(parameters);
-    if (stored) parameters.majority = NextMajority(*stored, members, parameters);
-    changes = true;
-  }
-  if (wanted.upgrade && DefaultMajority(members, parameters)) {
-    changes |= !std::exchange(parameters.majority, true);
-  }
+  if (stored) changes |= base->cluster_id() != stored->cluster_id();
   if (wanted.rule) changes |= std::exchange(parameters.rule, *wanted.rule) != *wanted.rule;
   if (stored && !changes && !wanted.new_addresses) members = stored->nodes();  // in their order
   if (const std::string problem = Roster::Problem(members, parameters); !problem.empty()) {
@@ -170,13 +171,15 @@ absl::StatusOr<NextRoster> PlanNextRoster(const RosterTarget& wanted) {
   if (changes && (replaced.empty() || replaced.back().epoch() < epoch)) replaced.push_back(*stored);
   if (!replaced.empty()) epoch = std::max(epoch, replaced.back().epoch() + 1);
   NextRoster next{Roster(epoch, members, parameters), std::move(replaced)};
-  if (must_upgrade) {
-    next.warnings.push_back(Concat("the roster now has version ", kNewestRosterVersion,
-                                   ", which the new roles or the new rule need; clients on other ",
-                                   "machines need this release"));
+  if (parameters.version < kMinRosterVersionToAsk) {
+    next.warnings.push_back(Concat(
+        "the council refuses new questions, because its roster has version ", parameters.version,
+        ". Some members run elsewhere, so this command keeps the roster. To upgrade it, ",
+        UpgradeByProposal()));
+    return next;
   }
   SkipApprovedEpochs(wanted, next);
-  if (absl::Status status = CheckGuests(wanted.seating.guests, next); !status.ok()) return status;
+  if (absl::Status status = CheckGuests(wanted, next); !status.ok()) return status;
   return next;
 }
 

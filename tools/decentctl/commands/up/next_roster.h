@@ -33,6 +33,7 @@ bool HasSeparateRoles(const std::vector<RosterNode>& nodes);
 
 // The rules for these members. The operator's deadlines and criteria remain. So do a `majority`
 // that differs from the default, and each `faulty_*` that these members can withstand.
+// REQUIRES: the stored version allows these members.
 RosterParameters NextParameters(const std::optional<Roster>& stored,
                                 const std::vector<RosterNode>& nodes);
 
@@ -45,15 +46,15 @@ struct RosterTarget {
   bool new_members = false;         // keys or models; the rules adapt to them
   bool new_epoch = false;           // with the same rules, as for another name
   bool new_addresses = false;       // these need no new epoch
-  bool upgrade = false;             // to the version and the `majority` of a new council
+  bool upgrade = false;             // as Upgraded, although the roster still accepts questions
   std::optional<Rule> rule{};       // no value: it stays
   // In the order of `seating`. It can be empty if nothing changes.
   std::vector<NodeRosters> nodes{};
 };
 
-// Whether another rule or newly separate roles force an upgrade of the stored roster. Older
-// versions report false verdicts for both.
-bool NeedsNewestVersion(const RosterTarget& wanted);
+// Whether the next roster is an upgrade. An older version never gets a new epoch. Guests can run an
+// older release, so an upgrade alone needs their operators' approval.
+bool UpgradesRoster(const RosterTarget& wanted);
 
 struct NextRoster {
   Roster roster;

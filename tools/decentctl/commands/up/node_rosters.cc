@@ -12,6 +12,7 @@
 #include "storage/mem_store.h"
 #include "storage/rocksdb_peek.h"
 #include "tools/decentctl/commands/up/members.h"
+#include "tools/decentctl/commands/up/plan.h"
 
 namespace decentd::up {
 namespace {
@@ -81,14 +82,25 @@ Seating SeatMembers(const std::vector<RosterNode>& members, size_t min_nodes,
 }
 
 Seating SeatingOf(const Site& site, const Roster& roster) {
-  if (!site.containers) return {.nodes = roster.nodes()};
+  Site stored = site;
+  if (!site.containers) stored.port_base = StoredPortBase(site);
   const auto has_address = [&](size_t node, const RosterNode& member) {
-    return std::ranges::count(member.addresses, site.PeerAddress(node)) > 0;
+    return std::ranges::count(member.addresses, stored.PeerAddress(node)) > 0;
   };
   const auto has_key = [&](size_t node, const RosterNode& member) {
     const absl::StatusOr<KeyFileInfo> key = ReadKeyFileInfo(site.Folder(node) / "identity.key");
     return key.ok() && key->public_key == member.key;
   };
+  if (!site.containers) {
+    // The folders have the order of the roster, to whose end a proposal adds its guests.
+    Seating seating{.nodes = roster.nodes()};
+    for (size_t last = seating.nodes.size() - 1; last > 0; --last) {
+      if (has_address(last, seating.nodes[last]) || has_key(last, seating.nodes[last])) break;
+      seating.guests.insert(seating.guests.begin(), std::move(seating.nodes[last]));
+      seating.nodes.pop_back();
+    }
+    return seating;
+  }
   // The address has priority, because a node can lose its key, or claim another one.
   Seating seating = SeatMembers(roster.nodes(), NodesFor(1, site), {has_address, has_key});
   for (const size_t i : seating.removed) {

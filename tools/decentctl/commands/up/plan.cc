@@ -87,7 +87,7 @@ class Planner {
                         .rule = rules.rule};
     // Only nodes in containers have roster files of their own, which a proposal replaces.
     const bool stays = stored_ && stored_->cluster_id() == before_->cluster_id() && !new_members_ &&
-                       !new_names_ && !rules.upgrade && !rules.rule;
+                       !new_names_ && !UpgradesRoster(target) && !rules.rule;
     if (stays && !site_.containers) return target;
     for (size_t i = 0; i < nodes_.size(); ++i) {
       const NodeConfig& config = nodes_[i].config;

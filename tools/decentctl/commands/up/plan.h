@@ -51,7 +51,7 @@ int StoredPortBase(const Site& site);
 
 // The options that change the roster's parameters.
 struct WantedRules {
-  bool upgrade = false;        // a stored council gets the version of a new one
+  bool upgrade = false;        // a stored council gets the defaults of a new one
   std::optional<Rule> rule{};  // no value: the stored one, or the default
 };
 

@@ -187,19 +187,18 @@ void PodRoster::Adapt(const std::vector<PodMember>& members) {
   }
 }
 
-absl::Status PodRoster::Store(const std::vector<PodMember>& members, std::optional<Rule> rule,
+absl::Status PodRoster::Store(const std::vector<PodMember>& members, const PodChanges& changes,
                               const Context& context) {
-  wanted_.rule = rule;
+  wanted_.rule = changes.rule;
   const absl::StatusOr<bool> has_cards = AddNewPods();
   if (!has_cards.ok()) return has_cards.status();
   if (absl::Status status = WriteLists(context); !status.ok()) return status;
   Adapt(members);
-  // The pods can have an older image. This error precedes the cards, and so each change.
-  if (NeedsNewestVersion(wanted_)) {
-    return absl::FailedPreconditionError(Concat(
-        "--evaluator and --rule need roster version ", kNewestRosterVersion,
-        "; pass this release's --image, and then propose '--set version=", kNewestRosterVersion,
-        "' (docs/operate/KUBERNETES.md)"));
+  // This error precedes the cards, and so each change.
+  if (changes.same_image && UpgradesRoster(wanted_)) {
+    return absl::FailedPreconditionError(
+        Concat("the roster needs an upgrade to version ", kNewestRosterVersion,
+               ", which an older image cannot read; name the image of this release with --image"));
   }
   if (!*has_cards) return absl::OkStatus();
   const absl::StatusOr<NextRoster> next = PlanNextRoster(wanted_);

@@ -11,6 +11,7 @@
 #include "tools/decentctl/commands/up/members.h"
 #include "tools/decentctl/commands/up/next_roster.h"
 #include "tools/decentctl/commands/up/pod_report.h"
+#include "tools/decentctl/commands/up/pods.h"
 #include "tools/decentctl/view/member_containers.h"
 
 namespace decentd::up {
@@ -37,7 +38,7 @@ class PodRoster {
   // Gives these pods their present keys. Fails if any other pod has lost its key.
   absl::Status AcceptKeys(const std::vector<std::string>& pods, const Context& context);
   // Writes the lists of pods. If each new pod has a card, also writes the rosters.
-  absl::Status Store(const std::vector<PodMember>& members, std::optional<Rule> rule,
+  absl::Status Store(const std::vector<PodMember>& members, const PodChanges& changes,
                      const Context& context);
 
  private:

@@ -155,7 +155,7 @@ absl::Status SetUpPods(const fs::path& folder, const PodChanges& changes, const 
     entries.push_back({pod.MemberName(), pod.Read(".family"), !pod.Read(".yaml").empty(),
                        RoleOfModels(pod.Config()), /*is_listed=*/!changes.models.empty()});
   }
-  return roster->Store(entries, changes.rule, context);
+  return roster->Store(entries, changes, context);
 }
 
 }  // namespace decentd::up

@@ -32,6 +32,7 @@ struct PodChanges {
   std::vector<std::string> new_keys{};  // the pods whose present keys enter the roster
   bool test = true;                     // new hosted models
   bool reuse_keys = false;              // for other servers than before
+  bool same_image = false;              // the pods can thus have an older release
 };
 
 // Gives the models to the pods that have a file POD.yaml. Then adapts the roster, unless a card is

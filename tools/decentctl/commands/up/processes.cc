@@ -115,7 +115,8 @@ absl::StatusOr<NodeStatus> StatusOfNode(const NodeConfig& config) {
   return CouncilClient({"http://" + config.http.listen, ""}, {}).GetStatus();
 }
 
-absl::Status NodeIsReady(const NodeConfig& config, const Roster& roster) {
+absl::Status NodeIsReady(const NodeConfig& config, const Plan& plan) {
+  const Roster& roster = plan.roster;
   const absl::StatusOr<NodeStatus> status = StatusOfNode(config);
   if (!status.ok()) return absl::UnavailableError(status.status().message());
   const auto served =
@@ -125,7 +126,11 @@ absl::Status NodeIsReady(const NodeConfig& config, const Roster& roster) {
         "it uses another roster than nodes/roster.yaml; after an edit, run 'decentctl down' first");
   }
   // A member that does not vote counts as missing, and can stay so for an hour.
-  std::vector<std::string> missing = served->missing;
+  std::vector<std::string> missing;
+  for (const PlannedNode& node : plan.nodes) {  // guests can be offline
+    const std::string& name = node.config.name;
+    if (std::ranges::count(served->missing, name) > 0) missing.push_back(name);
+  }
   for (const MemberPace& member : status->members) {
     if (!member.not_voting_because.empty()) std::erase(missing, member.name);
   }
@@ -365,7 +370,7 @@ absl::Status Processes::Start(const Plan& plan, const Site& site, const std::str
                         {daemon, "--config", site.Config(i)},
                         EnvironmentOf(config, plan),
                         [&config, &plan, &site] {
-                          if (site.only_node.empty()) return NodeIsReady(config, plan.roster);
+                          if (site.only_node.empty()) return NodeIsReady(config, plan);
                           const absl::Status status = StatusOfNode(config).status();
                           return status.ok() ? status : absl::UnavailableError(status.message());
                         }});

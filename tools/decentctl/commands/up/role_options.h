@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "node/core/roster.h"
+#include "tools/decentctl/base/rule_option.h"
 #include "tools/decentctl/commands.h"
 
 namespace decentd::up {
@@ -16,11 +16,7 @@ inline void AddRoleOptions(CLI::App* command, std::vector<std::string>& evaluato
                    "A model that only judges. The models of the list then only answer; repeatable")
       ->type_name("MODEL")
       ->allow_extra_args(false);
-  command
-      ->add_option("--rule", rule,
-                   "Aggregation rule, which selects the winner (default: the previous one, or "
-                   "members_first)")
-      ->check(CLI::IsMember(RuleNames()));
+  AddRuleOption(command, rule, "the previous one, or members_first");
 }
 
 }  // namespace decentd::up

@@ -146,6 +146,18 @@ std::vector<std::string> FaultsOfPlan(const Plan& plan) {
                  WhyNoFaultyModel(ModelsOfPlan(plan), plan.roster))};
 }
 
+std::string DescribeUpgrade(const RosterParameters& before, const RosterParameters& after,
+                            const Screen& screen) {
+  if (after.version == before.version) return "";
+  std::string text =
+      Concat("The roster has moved from version ", before.version, " to ", after.version);
+  if (after.rule != before.rule) Append(text, ", with the rule ", RuleName(after.rule));
+  if (after.majority && !before.majority) Append(text, ", and has gained the option majority");
+  return screen.Entry(
+      "Upgraded    ",
+      text + ". Earlier rounds stay valid. Clients on other machines need the new roster.");
+}
+
 }  // namespace
 
 // Providers offer the same model under names with different prefixes, and servers in different
@@ -188,7 +200,7 @@ int ToleratedModels(const Plan& plan, Phase phase) {
 
 std::string DescribeChange(const Roster& before, const Roster& after, const Screen& screen) {
   const AudienceChange change = CompareAudience(after, AudienceOf(before, {}), {});
-  std::string text;
+  std::string text = DescribeUpgrade(before.parameters(), after.parameters(), screen);
   if (!change.further.empty()) {
     text += screen.Entry(
         "Added       ",

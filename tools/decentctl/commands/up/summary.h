@@ -25,7 +25,8 @@ int ToleratedModels(const Plan& plan, Phase phase);
 // service of Compose that runs each member, because a member's name follows its model.
 std::string DescribeCouncil(const Plan& plan, const Screen& screen, bool services = false);
 
-// What the change of members means for stored names, conversations and hooks. Can be empty.
+// An upgrade, and what a change of members means for stored names, conversations and hooks. Can be
+// empty.
 std::string DescribeChange(const Roster& before, const Roster& after, const Screen& screen);
 
 }  // namespace decentd::up

@@ -471,8 +471,8 @@ void AddUpCommands(CLI::App& app, Context& context) {
   start->add_flag("--reuse-keys", arguments->reuse_keys,
                   "Send DECENTD_API_KEY or DECENTD_API_KEY_N to another server than before");
   start->add_flag("--upgrade", arguments->upgrade,
-                  Concat("Move the council to roster version ", kNewestRosterVersion,
-                         " and the limits for 'batch'; a chosen rule stays"));
+                  "Give a stored council the option majority and the limits for 'batch', as a new "
+                  "one has them. An older roster version is upgraded without this option");
   start->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(start, arguments->json);
   SetExamples(start,

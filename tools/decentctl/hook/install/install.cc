@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "node/asking/old_roster.h"
 #include "node/config/client_config.h"
 #include "node/process/own_program.h"
 #include "node/process/run_program.h"
@@ -135,9 +136,9 @@ absl::StatusOr<OnlineSetup> SetUpCouncil(const HookOptions& options) {
     return InvalidArgument(
         "the hook needs a client.yaml with a roster; run 'decentctl client init'");
   }
-  if (!setup->roster->Allows(Feature::kGuard)) {
-    return InvalidArgument("the hook needs roster version ", RowOf(Feature::kGuard).since,
-                           "; run 'decentctl roster upgrade'");
+  // The hook would hold each call that needs a judge.
+  if (absl::Status recent = CheckRosterVersion(setup->roster->parameters().version); !recent.ok()) {
+    return recent;
   }
   return setup;
 }
