@@ -1,5 +1,6 @@
 #include "tools/decentctl/commands/up/common_files.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -7,8 +8,10 @@
 
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
+#include "node/config/roster_plan.h"
 #include "tools/decentctl/commands/up/name_record.h"
 #include "tools/decentctl/commands/up/next_roster.h"
+#include "tools/decentctl/stored/rival_roster.h"
 
 namespace decentd::up {
 namespace {
@@ -40,6 +43,32 @@ std::optional<Roster> ReadableRoster(const fs::path& file) {
   return *std::move(roster);
 }
 
+// The roster that the nodes have approved for the epoch of `applied`, if they have never used that.
+std::optional<Roster> ApprovedInsteadOf(const Roster& applied, const RosterLineage& lineage,
+                                        const std::vector<NodeRosters>& nodes) {
+  const auto has_used = [&](const NodeRosters& node) {
+    return std::ranges::count(node.adopted, applied.cluster_id(), &Roster::cluster_id) > 0;
+  };
+  if (std::cmp_greater(std::ranges::count_if(nodes, has_used), FaultyOf(nodes.size()))) return {};
+  if (lineage.newest->epoch() != applied.epoch()) return {};
+  if (lineage.newest->cluster_id() != applied.cluster_id()) return lineage.newest;
+  const auto other = std::ranges::find(lineage.earlier, applied.epoch(), &Roster::epoch);
+  return other == lineage.earlier.end() ? std::nullopt : std::optional(*other);
+}
+
+// The approved rules, and the members of both changes. The plan treats it as an operator's edit.
+absl::StatusOr<Roster> JoinedWithRival(const Roster& approved, const Roster& rival,
+                                       const std::vector<Roster>& earlier) {
+  const Roster* base = nullptr;
+  for (const Roster& one : earlier) {
+    if (one.epoch() >= approved.epoch()) continue;
+    if (base == nullptr || one.epoch() > base->epoch()) base = &one;
+  }
+  const std::vector<RosterNode> members =
+      MembersAfterBoth(base != nullptr ? *base : approved, approved, rival);
+  return MakeRoster(approved.epoch() + 1, members, NextParameters(Upgraded(approved), members));
+}
+
 }  // namespace
 
 void AddEarlierRosters(const fs::path& file, const std::vector<Roster>& earlier,
@@ -58,20 +87,29 @@ std::vector<FileChange> FollowNodes(const Site& site) {
   const std::optional<Roster> applied =
       Exists(site.AppliedRosterFile()) ? ReadableRoster(site.AppliedRosterFile()) : stored;
   const size_t nodes = applied ? SeatingOf(site, *applied).nodes.size() : NodesFor(1, site);
-  auto [newest, earlier] = LineageOf(RostersOfNodes(site, nodes), applied);
+  const std::vector<NodeRosters> rosters = RostersOfNodes(site, nodes);
+  RosterLineage lineage = LineageOf(rosters, applied);
+  auto& [newest, earlier] = lineage;
   if (!newest) return {};
-  // The nodes' settings already fit the applied roster, so the plan skips the epoch of its rival.
-  if (applied && applied->epoch() == newest->epoch() &&
-      applied->cluster_id() != newest->cluster_id()) {
-    earlier.push_back(*std::exchange(newest, applied));
-  }
 
   std::vector<FileChange> changes;
-  const std::string text = RenderRoster(*newest);
-  const bool is_newer = !applied || newest->epoch() > applied->epoch();
-  if (is_newer) changes.push_back({site.AppliedRosterFile(), text});
   // The operator's edit of this file becomes the following roster.
   const bool is_unedited = stored && applied && stored->cluster_id() == applied->cluster_id();
+  const bool is_newer = !applied || newest->epoch() > applied->epoch();
+  const std::optional<Roster> approved =
+      is_unedited ? ApprovedInsteadOf(*applied, lineage, rosters) : std::nullopt;
+  if (approved) {
+    // If the two changes contradict each other, the plan applies the models to the approved roster.
+    const Roster joined =
+        JoinedWithRival(*approved, *applied, earlier)
+            .value_or(Roster(approved->epoch() + 1, approved->nodes(), approved->parameters()));
+    changes.push_back({site.RosterFile(), RenderRoster(joined)});
+    newest = approved;
+  } else if (!is_newer && newest->cluster_id() != applied->cluster_id()) {
+    earlier.push_back(*newest);  // an edit of the rival replaces it, and its proofs need it
+  }
+  const std::string text = RenderRoster(*newest);
+  if (is_newer || approved) changes.push_back({site.AppliedRosterFile(), text});
   if (!Exists(site.RosterFile()) || (is_newer && is_unedited)) {
     changes.push_back({site.RosterFile(), text});
   }
