@@ -99,7 +99,7 @@ inline void MarkLifetime(Query& query, int64_t lifetime_ms) {
   }
 }
 
-// By the signer's clock. No value without a valid mark, as before release 0.6.
+// By the signer's clock. No value without a valid mark.
 inline std::optional<int64_t> SigningMs(const Query& query, int64_t longest_lifetime_ms) {
   int64_t seconds = 0;
   for (size_t i = kLifetimeMarkBegin; i < kLifetimeMarkEnd; ++i) {

@@ -22,7 +22,6 @@
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/online_setup.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {
