@@ -57,6 +57,7 @@ add_executable(simulate_soak soak.cc heap_account.cc)
 target_link_libraries(simulate_soak PRIVATE sim CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 decentd_test(sim_delays_test SOURCES delays_test.cc DEPS sim)
+decentd_test(sim_plans_test SOURCES plans_test.cc DEPS sim config)
 
 add_test(NAME sim_short_swarm_test COMMAND simulate --seeds 70)
 add_test(NAME sim_swarm_test COMMAND simulate --first-seed 71 --seeds 1930)

@@ -121,7 +121,8 @@ class Cancellations final : public Checker {
 }  // namespace
 
 void DrawCancellations(Random random, Plan* plan) {
-  plan->parameters.version = kNewestRosterVersion;
+  plan->parameters.version =
+      std::max(plan->parameters.version, RowOf(Feature::kCancellation).since);
   if (!plan->liars.empty() && random.Chance(600)) plan->liars.front().strategy = kCancelStrategy;
   if (plan->n <= 7 && random.Chance(300)) DrawMissingLinks(random.Fork(1), plan);
   for (Question& question : plan->questions) {

@@ -1,5 +1,5 @@
 // Claims about members without a direct link (SPEC.md, sections 6 and 10). They apply to plans
-// in which paths of new, honest nodes connect the honest members, and only relays are faulty.
+// in which paths of honest nodes connect the honest members, and only relays are faulty.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -15,13 +15,10 @@ namespace {
 class PunctualAnswers final : public Checker {
  public:
   PunctualAnswers(const World& world, std::vector<Violation>* violations)
-      : Checker("each punctual answer counts over any path of new, honest nodes (SPEC 6)", world,
+      : Checker("each punctual answer counts over any path of honest nodes (SPEC 6)", world,
                 violations) {}
 
   void OnEnd(const World& world) override {
-    const Plan& plan = world.plan();
-    // Old nodes count a member without a link as absent, and f + 1 nodes can exclude it.
-    if (std::ssize(plan.old_nodes) + std::ssize(plan.Faulty()) > world.roster().f()) return;
     int reader = 0;
     while (!world.honest(reader)) ++reader;
     for (const RoundId& round : world.rounds()) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "node/core/aggregate/support.h"
 #include "node/core/candidates.h"
 #include "node/core/points.h"
 #include "node/proof/delivery.h"
@@ -59,6 +60,14 @@ class HonestMajority final : public RecordChecker {
         plan.bad_models, [&](int node) { return world_.roster().node(Index(node)).worker; });
     if (plan.models.judging != ModelPlan::Judging::kNotices &&
         CommonAnswers(record) <= bad_workers) {
+      return;
+    }
+    // A faulty member can copy any essay. So if judges note no results, as many equal texts as make
+    // a shared result are still one competitor, and a faulty sheet can break their tie with a lie.
+    const bool copies_count =
+        std::cmp_greater(CommonAnswers(record), aggregate::MinShared(record.roster));
+    if (plan.models.judging == ModelPlan::Judging::kTies &&
+        plan.parameters.rule == Rule::kMembersFirst && !copies_count) {
       return;
     }
     const bool is_final = 3 * CommonAnswers(record) > 2 * record.verdict.workers;

@@ -12,12 +12,16 @@ void Coverage::OnStart(const Node& node) {
   if (node.boot() > 1 && node.replica().open_rounds() > 0) Reach("restart within a round");
 }
 
-void Coverage::OnSent(const Node&, std::optional<NodeIndex>, const peer::v1::Frame& frame) {
+void Coverage::OnSent(const Node& node, std::optional<NodeIndex> to, const peer::v1::Frame& frame) {
   if (frame.has_certificate()) Reach("certificate relayed");
   if (frame.has_record()) Reach("record served");
   if (frame.has_parts()) Reach(frame.parts().record() ? "parts of a record served" : "parts served");
   if (frame.want().query()) Reach("query fetched");
   if (frame.want().votes_size() > 0) Reach("votes fetched");
+  for (const auto& range : frame.want().votes()) {
+    const bool has_joined = joined_.contains({node.self(), frame.want().round_id()});
+    if (!has_joined && to && range.author() != to->value) Reach("third party's votes fetched to join");
+  }
   for (const auto& slot : frame.want().slots()) {
     if (slot.payload()) Reach("payload fetched");
   }
@@ -56,6 +60,7 @@ void Coverage::OnWritten(const Node&, const WriteBatch& batch) {
 
 void Coverage::OnPublished(const Node& node, const RoundId& round, const RoundEvent& event) {
   using Type = RoundEvent::Type;
+  joined_.emplace(node.self(), round.digest.View());
   if (event.abstained) Reach("abstention");
   if (event.type == Type::kFailed) Reach(event.detail);
   if (event.type == Type::kDecided) Reach("decided");
@@ -88,6 +93,8 @@ void Coverage::OnEnd(const World& world) {
   if (parameters.version == kNewestRosterVersion && workers - judges == workers) {
     Reach("council of " + std::to_string(workers.Size()) + " + " + std::to_string(judges.Size()));
   }
+  Reach("roster version " + std::to_string(parameters.version));
+  if (world.has_late_round()) Reach("round begun after all others ended");
   for (const auto& [phase, ms] : closed_after_ms_) {
     const PhaseDeadlines& deadlines =
         phase == Phase::kAnswer ? parameters.answer : parameters.sheet;
@@ -112,7 +119,8 @@ const std::vector<std::string>& ExpectedBranches() {
       "phase closed by absence", "phase closed by nobody", "phase closed by the hard deadline",
       "phase closed by the soft deadline", "query fetched", "record served", "record taken over",
       "restart within a round", "second round of binary agreement",
-      "soft deadline ended early",
+      "roster version 1", "roster version 3", "roster version 4", "roster version 5",
+      "roster version 6", "roster version 7", "soft deadline ended early",
       "third round of binary agreement", "too_few_answers", "too_few_sheets", "votes fetched"};
   return branches;
 }

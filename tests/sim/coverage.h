@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "tests/sim/observer.h"
@@ -30,6 +32,7 @@ class Coverage final : public Observer {
   void Reach(const std::string& branch) { reached_[branch] = 1; }
   std::map<std::string, uint64_t> reached_;
   std::map<std::tuple<NodeIndex, RoundId, Phase>, int64_t> started_;
+  std::set<std::pair<NodeIndex, std::string>> joined_;  // with the bytes of a round's id
   std::map<Phase, int64_t> closed_after_ms_;  // by the soft deadline: the shortest phase
 };
 

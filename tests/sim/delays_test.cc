@@ -30,7 +30,6 @@ class Stopwatch final : public Observer {
 
 double DelaysOfRound(const MissingLinks& missing, int asker) {
   Plan plan;
-  plan.parameters = NewRosterParameters(Rule::kMembersFirst);
   plan.longest_sync_ms = 0;
   plan.links = {kDelayMs, kDelayMs, 0, 0};
   plan.models = {.shortest_ms = 0, .longest_ms = 0};

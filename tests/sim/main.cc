@@ -56,6 +56,7 @@ int ReplayOne(Arguments& arguments) {
   for (const Violation& v : result.violations) {
     std::cout << "VIOLATED at " << v.at_ms << " ms: " << v.claim << "\n  " << v.text << "\n";
   }
+  for (const auto& [branch, count] : result.reached) std::cout << "reached: " << branch << "\n";
   std::cout << result.rounds << " rounds, " << result.steps << " steps, " << result.simulated_ms
             << " ms, transcript " << std::hex << result.digest << std::dec << "\n";
   return result.violations.empty() ? 0 : 1;
@@ -91,7 +92,7 @@ int Swarm(const Arguments& arguments) {
   const auto start = std::chrono::steady_clock::now();
   const bool show = isatty(STDERR_FILENO) && !arguments.json;
   uint64_t runs = 0, rounds = 0, steps = 0;
-  std::map<std::string, uint64_t> reached;
+  std::map<std::string, uint64_t> reached, example_seeds;  // by branch
   std::vector<Result> failures;
   uint64_t digest = 0;
   const auto more = [&](uint64_t seed) {
@@ -114,7 +115,10 @@ int Swarm(const Arguments& arguments) {
     rounds += result.rounds;
     steps += result.steps;
     digest ^= result.digest * (2 * result.seed + 1);
-    for (const auto& [branch, count] : result.reached) reached[branch] += count;
+    for (const auto& [branch, count] : result.reached) {
+      reached[branch] += count;
+      example_seeds.try_emplace(branch, result.seed);
+    }
     if (arguments.digests) std::printf("%llu %016llx\n", (unsigned long long)result.seed,
                                        (unsigned long long)result.digest);
     if (!result.violations.empty()) failures.push_back(result);
@@ -148,7 +152,8 @@ int Swarm(const Arguments& arguments) {
     std::cout << out.dump(2) << "\n";
   } else {
     for (const auto& [branch, count] : reached) {
-      std::printf("%7llu  %s\n", (unsigned long long)count, branch.c_str());
+      std::printf("%7llu  %s (seed %llu)\n", (unsigned long long)count, branch.c_str(),
+                  (unsigned long long)example_seeds.at(branch));
     }
     std::printf("%llu runs, %llu rounds, %llu steps in %.1f s: %.0f rounds/s, transcripts %016llx\n",
                 (unsigned long long)runs, (unsigned long long)rounds, (unsigned long long)steps,

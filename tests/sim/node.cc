@@ -79,7 +79,6 @@ absl::Status Node::Start() {
   options.self = self();
   options.boot = ++boot_;
   options.retention = options_.keep.retention;
-  options.gossips = options_.gossips;
   ApplyMoneyPlan(options);
   Output first;
   auto replica = Replica::Recover(cluster_.roster(), options, cluster_.signer(self()), *verifier_,

@@ -45,7 +45,6 @@ class Node {
     int64_t longest_sync_ms = 3;
     Random random;
     KeepPlan keep;
-    bool gossips = true;
     Store* shared_store = nullptr;  // see Disk
     MoneyPlan money{};
   };

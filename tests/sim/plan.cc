@@ -83,10 +83,9 @@ std::string Plan::Describe() const {
   }
   if (!only_workers.empty()) out << "  only workers " << List(only_workers) << "\n";
   if (!only_evaluators.empty()) out << "  only evaluators " << List(only_evaluators) << "\n";
-  if (parameters.version > 1) out << "  roster version " << parameters.version << "\n";
+  if (parameters.version < kNewestRosterVersion) out << "  roster version " << parameters.version << "\n";
   if (parameters.majority) out << "  majority\n";
   if (!bad_models.empty()) out << "  bad models " << List(bad_models) << "\n";
-  if (!old_nodes.empty()) out << "  old nodes " << List(old_nodes) << "\n";
   if (!missing_links.empty()) {
     out << "  no links";
     for (const auto& [a, b] : missing_links) out << " " << a << "-" << b;

@@ -65,6 +65,7 @@ struct ModelPlan {
   int fails_permille = 0, garbage_permille = 0, silent_permille = 0;
   int declines_permille = 0;  // of the answers that a judge's server sees
   int agrees_permille = 0;    // gives kCommonAnswer
+  // kNoisy, kTies and kNotices note no results, like judges of essays.
   // kFooled: names the claims, but likes each lie better than kCommonAnswer.
   // kPersuaded: the same, and gives kCommonAnswer no points.
   // kClaims: kNoisy with an overall score, and with claims that it sometimes words differently.
@@ -98,13 +99,12 @@ struct MoneyPlan {
 struct Plan {
   uint64_t seed = 0;
   int n = 4;
-  RosterParameters parameters;
+  RosterParameters parameters = NewRosterParameters();
   std::vector<int> only_workers, only_evaluators;  // a node in both lists is a witness
   // If there are any, nothing else goes wrong, and all other models give kCommonAnswer.
   std::vector<int> bad_models;
   std::vector<std::pair<int, int>> missing_links{};  // these pairs never link
-  std::vector<int> old_nodes{};                      // see Replica::Options::gossips
-  // Paths of new, honest nodes connect the honest members, and their models are punctual.
+  // Paths of honest nodes connect the honest members, and their models are punctual.
   bool only_relays_fail = false;
   bool real_signatures = false;
   std::vector<PublicKey> keys{};  // if set, the nodes make stand-in signatures for these keys

@@ -1,5 +1,6 @@
 #include "tests/sim/plan_councils.h"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <numeric>
@@ -14,6 +15,15 @@ std::vector<int> Range(int first, int count) {
   std::vector<int> nodes(static_cast<size_t>(count));
   std::iota(nodes.begin(), nodes.end(), first);
   return nodes;
+}
+
+// Each version has the rules up to its default one.
+Rule DrawRule(Random random, const RosterParameters& parameters) {
+  const Rule usual = DefaultRuleOf(parameters.version);
+  const int draw = random.Index(100);
+  if (draw < 55) return usual;
+  if (draw < 82) return Rule::kGeometricMedian;
+  return static_cast<Rule>(1 + random.Index(static_cast<int>(std::max(usual, Rule::kUnsafeMean))));
 }
 
 }  // namespace
@@ -47,16 +57,26 @@ void Seat(const Council& council, Plan* plan) {
   }
 }
 
-void DrawVerdicts(Random random, Plan* plan) {
+int DrawVersion(Random random, uint64_t seed) {
+  if (seed % 10 != 0) return kNewestRosterVersion;
+  const int version = 2 + random.Index(kNewestRosterVersion - 2);
+  return version == 2 ? 1 : version;  // 2 is only an encoding of 1
+}
+
+void DrawRules(Random random, Plan* plan) {
   RosterParameters& p = plan->parameters;
-  p.rule = random.Chance(500) ? Rule::kMembersFirst : Rule::kGeometricMedian;
-  p.version = random.Chance(800) ? kNewestRosterVersion : kNewestRosterVersion - 1;
-  p.majority = random.Chance(500);
-  plan->models.agrees_permille = std::array{0, 750, 1000}[random.Below(3)];
+  p.rule = DrawRule(random.Fork(1), p);
+  p.majority = p.Allows(Feature::kMajority) && plan->n >= 3 && random.Chance(850);
+  if (random.Chance(150)) return;
   plan->models.judging = ModelPlan::Judging::kClaims;
-  plan->models.long_permille = 100;
   for (auto& [node, models] : plan->models_of) models.judging = ModelPlan::Judging::kClaims;
-  for (Question& question : plan->questions) question.judges_optional = random.Chance(200);
+}
+
+void DrawAgreement(Random random, Plan* plan) {
+  plan->models.agrees_permille = std::array{0, 750, 1000}[random.Below(3)];
+  plan->models.long_permille = 100;
+  const bool may_skip_judges = plan->parameters.Allows(Feature::kJudgesOptional);
+  for (Question& one : plan->questions) one.judges_optional = may_skip_judges && random.Chance(200);
 }
 
 }  // namespace decentd::sim

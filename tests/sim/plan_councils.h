@@ -2,6 +2,7 @@
 // members that have both roles or one. Values.
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "tests/sim/plan.h"
@@ -27,7 +28,15 @@ Council DrawSeparatePanels(Random random);
 // Sets the plan's size and roles.
 void Seat(const Council& council, Plan* plan);
 
-// Draws the rule, the version and `majority`, and models whose claims are noisy.
-void DrawVerdicts(Random random, Plan* plan);
+// Each tenth seed has an older version. Its rounds stand for those that were open during an
+// upgrade, so the simulator passes their queries directly to the replica.
+int DrawVersion(Random random, uint64_t seed);
+
+// Draws the rule and `majority` for the plan's version and size, and judges that note results.
+// Most plans get the choices of a new council.
+void DrawRules(Random random, Plan* plan);
+
+// Draws models that often agree, and whose other answers can be long.
+void DrawAgreement(Random random, Plan* plan);
 
 }  // namespace decentd::sim

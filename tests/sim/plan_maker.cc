@@ -105,8 +105,7 @@ Fault DrawForgetting(Random& random, const std::vector<int>& nodes) {
 
 void DrawParameters(Random random, PlanKind kind, Plan* plan) {
   RosterParameters& p = plan->parameters;
-  p.rule = static_cast<Rule>(1 + random.Below(8));
-  p.criteria.resize(1 + random.Below(p.criteria.size()));
+  if (random.Chance(150)) p.criteria.resize(1 + random.Below(p.criteria.size()));
   for (PhaseDeadlines* phase : {&p.answer, &p.sheet}) {
     phase->soft_ms = static_cast<uint32_t>(random.Between(1'000, 4'000));
     phase->hard_ms = phase->soft_ms + static_cast<uint32_t>(random.Between(1'000, 8'000));
@@ -195,17 +194,17 @@ void DrawLate(Random random, const std::vector<int>& honest, Plan* plan) {
   }
 }
 
-// Options of version 3 in any kind of plan.
+// A witness, and questions with the options of roster version 3.
 void DrawOptions(Random random, Plan* plan) {
-  if (plan->parameters.version < 3) return;
-  plan->parameters.majority = random.Chance(350);
+  if (!plan->parameters.Allows(Feature::kWitnesses)) return;
+  for (Question& question : plan->questions) question.wait_for_all = random.Chance(120);
   if (plan->n >= 4 && plan->only_workers.empty() && plan->only_evaluators.empty() &&
-      random.Chance(250)) {
+      random.Chance(150)) {
     plan->only_workers = plan->only_evaluators = {random.Index(plan->n)};
   }
   if (!random.Chance(400)) return;
   plan->models.agrees_permille = 750;
-  for (Question& question : plan->questions) question.judges_optional = random.Chance(800);
+  for (Question& question : plan->questions) question.judges_optional = random.Chance(500);
 }
 
 // The questions are steps of one conversation. Some follow when nodes discard the first ones.
@@ -232,19 +231,20 @@ void DrawConversation(Random random, const std::vector<int>& honest, Plan* plan)
 
 // Honest nodes. Less than half of each panel have bad models. One honest judge can be far slower
 // than the patience of the nodes, and bad models can pad their answers.
-Plan DrawBadModels(Random random, uint64_t seed) {
+Plan DrawBadModels(Random random, uint64_t seed, int version) {
   using Judging = ModelPlan::Judging;
   Plan plan;
   plan.seed = seed;
+  RosterParameters& p = plan.parameters;
+  p.version = std::max(version, RowOf(Feature::kMajority).since);
   // Only a final result withstands persuaded judges, so it needs over two thirds of all members.
-  const bool persuaded = random.Fork(2).Chance(200);
+  const bool persuaded = p.Allows(Feature::kFinalResult) && random.Fork(2).Chance(200);
   const std::array sizes = persuaded ? std::array{4, 4, 4, 5, 7} : std::array{3, 3, 3, 4, 5};
   Council council{.both = sizes[random.Below(5)]};
   council.witnesses = council.both == 3 && random.Chance(700);
-  const bool separate = random.Fork(4).Chance(300);
+  const bool separate = p.Allows(Feature::kBoundsOfRoles) && random.Fork(4).Chance(300);
   if (separate) council = DrawSeparatePanels(random.Fork(5));
   Seat(council, &plan);
-  RosterParameters& p = plan.parameters = NewRosterParameters(Rule::kGuardedDuels);
   p.majority = true;
   p.patience_min_ms = 1'000;
   // After a slow judge, the patience for a silent one is three times as long.
@@ -252,14 +252,14 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   p.answer.hard_ms = p.sheet.hard_ms = 50'000;
   plan.models = {.longest_ms = 100, .agrees_permille = 1000};
   plan.models.judging = random.Chance(500) ? Judging::kTies : Judging::kNotices;
-  if (persuaded || separate || random.Fork(1).Chance(600)) {
-    p.rule = Rule::kMembersFirst;
-    RaiseVersion({}, p);
-    if (persuaded || separate || random.Fork(3).Chance(600)) p.version = kNewestRosterVersion;
-    plan.models.judging = persuaded ? Judging::kPersuaded : Judging::kFooled;
+  p.rule = DefaultRuleOf(p.version);
+  if (!persuaded && !separate && random.Fork(1).Chance(200)) p.rule = Rule::kGuardedDuels;
+  if (p.rule == Rule::kMembersFirst && random.Fork(3).Chance(700)) {
+    plan.models.judging = Judging::kFooled;
   }
+  if (persuaded) plan.models.judging = Judging::kPersuaded;
   // Under the paper's rule, only scores choose the winner.
-  if (!persuaded && p.version == kNewestRosterVersion && random.Fork(6).Chance(400)) {
+  if (!persuaded && p.Allows(Feature::kRuleOnlyRanks) && random.Fork(6).Chance(300)) {
     p.rule = Rule::kGeometricMedian;
     plan.models.judging = Judging::kNotices;
   }
@@ -290,7 +290,7 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   return plan;
 }
 
-// The other kinds of plans need their own roles or versions.
+// The other kinds of plans need their own roles.
 std::optional<Council> CouncilOf(Random random, const Changes& changes) {
   if (changes.n) return std::nullopt;
   const bool may_have = changes.focus.empty() || changes.focus == "choice" || changes.focus == "cancel";
@@ -331,6 +331,10 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
     kind = PlanKind::kLiars;  // those count towards f too
   if (f == 0 && (kind == PlanKind::kLiars || kind == PlanKind::kForgotten))
     kind = PlanKind::kCrashes;
+  int version = DrawVersion(base.Fork(12), seed);
+  if (changes.focus == "parts") version = std::max(version, RowOf(Feature::kLargeQueries).since);
+  if (council && council->witnesses > 0) version = std::max(version, RowOf(Feature::kWitnesses).since);
+  plan.parameters.version = version;
   DrawParameters(base.Fork(3), kind, &plan);
   DrawRoles(base.Fork(4), &plan);
 
@@ -377,14 +381,6 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
   for (Question& question : plan.questions) {
     if (random.Chance(150)) question.candidates = 1 + random.Index(5);
   }
-  random = base.Fork(12);
-  if (random.Chance(400)) {
-    plan.parameters.version = std::max(plan.parameters.version, 3);
-    if (random.Chance(850)) plan.parameters.rule = Rule::kGuardedDuels;
-    if (base.Fork(18).Chance(400)) plan.parameters.rule = Rule::kMembersFirst;
-    RaiseVersion({}, plan.parameters);
-    for (Question& question : plan.questions) question.wait_for_all = random.Chance(250);
-  }
   random = base.Fork(8);
   const bool few =
       kind == PlanKind::kLiars || kind == PlanKind::kForgotten || kind == PlanKind::kLate;
@@ -404,16 +400,16 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
 
   const bool as_drawn = !changes.n && !changes.liars && changes.focus.empty();
   random = base.Fork(13);
-  if (changes.focus == "parts") plan.parameters.version = std::max(plan.parameters.version, 3);
+  DrawRules(base.Fork(18), &plan);
   if (plan.n <= 16) DrawOptions(base.Fork(14), &plan);
   if (council) {
     Seat(*council, &plan);
-    DrawVerdicts(base.Fork(20), &plan);
+    DrawAgreement(base.Fork(20), &plan);
   }
   if (changes.focus == "models" || (as_drawn && random.Chance(40))) {
-    plan = DrawBadModels(base.Fork(15), seed);
+    plan = DrawBadModels(base.Fork(15), seed, version);
   } else if (changes.focus == "parts" || changes.liars == kPartsStrategy ||
-             (plan.n <= 7 && base.Fork(16).Chance(plan.parameters.version >= 3 ? 250 : 20))) {
+             (plan.n <= 7 && base.Fork(16).Chance(150))) {
     DrawConversation(base.Fork(17), honest, &plan);
     if (changes.liars && !faulty.empty()) plan.liars.front().strategy = *changes.liars;
   }
@@ -421,7 +417,7 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
   random = base.Fork(40);
   if (changes.focus == "paths" || (as_drawn && plan.n <= 7 && random.Chance(60))) {
     if (!plan.bad_models.empty() || (!changes.liars && random.Chance(500))) {
-      plan = DrawRelayPlan(random.Fork(1), seed, changes.n);
+      plan = DrawRelayPlan(random.Fork(1), seed, version, changes.n);
     } else {
       DrawMissingLinks(random.Fork(2), &plan);
     }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tests/sim/adversaries.h"
+#include "tests/sim/plan_councils.h"
 
 namespace decentd::sim {
 namespace {
@@ -45,18 +46,15 @@ void DrawMissingLinks(Random random, Plan* plan) {
   std::vector<int> order = ShuffledNodes(random, plan->n);
   std::ranges::stable_partition(order, [&](int node) { return !faulty.contains(node); });
   Connect(random, order, plan->n - static_cast<int>(faulty.size()), plan);
-  const int old_permille = random.Chance(500) ? 0 : 400;
-  for (int i = 0; i < plan->n; ++i) {
-    if (!plan->Lies(i) && random.Chance(old_permille)) plan->old_nodes.push_back(i);
-  }
 }
 
-Plan DrawRelayPlan(Random random, uint64_t seed, std::optional<int> n) {
+Plan DrawRelayPlan(Random random, uint64_t seed, int version, std::optional<int> n) {
   Plan plan;
   plan.seed = seed;
   plan.only_relays_fail = true;
   plan.n = n.value_or(std::array{3, 4, 4, 4, 4, 5, 7, 7}[random.Below(8)]);
-  RosterParameters& p = plan.parameters = NewRosterParameters(Rule::kGuardedDuels);
+  RosterParameters& p = plan.parameters;
+  p.version = version;
   p.patience_min_ms = 30'000;
   p.answer.soft_ms = p.sheet.soft_ms = 40'000;
   p.answer.hard_ms = p.sheet.hard_ms = 50'000;
@@ -66,7 +64,6 @@ Plan DrawRelayPlan(Random random, uint64_t seed, std::optional<int> n) {
   const std::vector<int> order = ShuffledNodes(random, plan.n);
   const int honest = plan.n - random.Index((plan.n - 1) / 3 + 1);
   const int backbone = random.Chance(600) ? honest : std::max(1, honest - 1 - random.Index(2));
-  plan.old_nodes.assign(order.begin() + backbone, order.begin() + honest);
   if (honest < plan.n)
     plan.liars.push_back({kRelayStrategy, {order.begin() + honest, order.end()}});
   Connect(random, order, backbone, &plan);
@@ -74,6 +71,7 @@ Plan DrawRelayPlan(Random random, uint64_t seed, std::optional<int> n) {
   const auto any_honest = [&] { return order[static_cast<size_t>(random.Index(honest))]; };
   if (random.Chance(700))
     plan.models_of[any_honest()] = {.shortest_ms = 3'000, .longest_ms = 10'000};
+  DrawRules(random.Fork(1), &plan);
   // The first heartbeats need a second for each link. The last question may find idle nodes.
   int64_t at_ms = 1'000 * (plan.n + 1);
   for (int left = 1 + random.Index(2); left > 0; --left) {

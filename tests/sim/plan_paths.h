@@ -9,10 +9,10 @@
 
 namespace decentd::sim {
 
-// Removes links from any plan, and makes some nodes old. The honest nodes stay connected.
+// Removes links from any plan. The honest nodes stay connected.
 void DrawMissingLinks(Random random, Plan* plan);
 
 // A plan in which only the relays can be faulty, and one model is slow (Plan::only_relays_fail).
-Plan DrawRelayPlan(Random random, uint64_t seed, std::optional<int> n);
+Plan DrawRelayPlan(Random random, uint64_t seed, int version, std::optional<int> n);
 
 }  // namespace decentd::sim

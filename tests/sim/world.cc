@@ -36,8 +36,7 @@ World::World(const Plan& plan, SignatureCounts* counts)
   for (int i = 0; i < plan.n; ++i) {
     const Random random = Random(plan.seed).Fork(1000 + static_cast<uint64_t>(i));
     models_.push_back(std::make_unique<SeededModels>(plan.ModelsOf(i), Index(i), random.Fork(1)));
-    const bool gossips = std::ranges::count(plan.old_nodes, i) == 0;
-    Node::Options options{Index(i), plan.longest_sync_ms, random.Fork(2), plan.keep, gossips};
+    Node::Options options{Index(i), plan.longest_sync_ms, random.Fork(2), plan.keep};
     if (plan.money_of.contains(i)) options.money = plan.money_of.at(i);
     nodes_.push_back(adversary_of_[static_cast<size_t>(i)] != nullptr
                          ? nullptr
@@ -64,6 +63,7 @@ void World::Run() {
   const int64_t healed = plan_.HealedAt();
   const int64_t latest = healed + Patience();
   do {  // a faulty sponsor can begin another round while the run lingers
+    has_late_round_ = timed_out_;
     int64_t end = latest;
     for (int64_t look = healed; scheduler_.RunNext(end) || scheduler_.now_ms() < end;) {
       if (end != latest || scheduler_.now_ms() < look) continue;

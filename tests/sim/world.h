@@ -51,6 +51,8 @@ class World final : private Node::Outside, private Network::Receiver {
   // Honest nodes that lack the record of the round, and did not have it before its time was over.
   std::vector<int> Lacking(const RoundId& round) const;
   bool timed_out() const { return timed_out_; }
+  // Whether a round began while the run lingered after all records.
+  bool has_late_round() const { return has_late_round_; }
 
  private:
   void OnSend(Node& node, std::optional<NodeIndex> to, const action::FramePtr& frame) override;
@@ -104,7 +106,7 @@ class World final : private Node::Outside, private Network::Receiver {
   size_t asked_ = 0;                            // questions that were put to somebody
   std::map<uint64_t, int>
       unanswered_;  // of these, by ticket, the node that has yet to say yes or no
-  bool timed_out_ = false;
+  bool timed_out_ = false, has_late_round_ = false;
 };
 
 }  // namespace decentd::sim

@@ -17,9 +17,7 @@ inline Roster RosterOfFour(int workers = 4) {
     node.key.bytes = Sha256(node.name).bytes;
     node.worker = i >= 4 - workers;
   }
-  RosterParameters parameters;
-  parameters.criteria = PaperCriteria();
-  return Roster(1, std::move(nodes), std::move(parameters));
+  return Roster(1, std::move(nodes), NewRosterParameters());
 }
 
 }  // namespace decentd::explore

@@ -45,7 +45,7 @@ void Machine::Adopt(size_t term) {
   // The same random numbers give all seats the same clock.
   seat.node = std::make_unique<Node>(
       of.cluster, site_.scheduler, outside, *seat.models,
-      Node::Options{self, 20, random_.Fork(3), site_.plan.keep, true, seat.store.get()});
+      Node::Options{self, 20, random_.Fork(3), site_.plan.keep, seat.store.get()});
   seat.node->JumpClock(-clock_back_ms_);
   Save({});
   if (up_ || seats_.size() == 1) Start();
