@@ -168,8 +168,7 @@ absl::StatusOr<std::string> ArchiveExchange::Call(const PublicKey& peer, Type ty
   std::optional<Message> reply = std::move(waiting->second);
   replies_.erase(waiting);
   if (!sent) {
-    return absl::UnavailableError(
-        "it is offline, or has no direct link");
+    return absl::UnavailableError("it is offline, or has no direct link");
   }
   if (!reply) return absl::DeadlineExceededError("it did not reply in time");
   if (reply->type == Type::kError) return absl::DataLossError("it cannot read its database");

@@ -15,7 +15,7 @@ constexpr size_t kMaxRelayedRounds = 64;
 constexpr std::chrono::milliseconds kTimePerDraftUpdate{25};
 constexpr int64_t kSpareDraftUpdates = 20;
 
-// The change of one text. SPEC.md has the encodings, with the features of a link.
+// The change of one text. SPEC.md has the encodings.
 struct TextChange {
   size_t kept = 0;  // all bytes of the earlier text, or none
   std::string_view more{};
@@ -42,8 +42,8 @@ struct TextChange {
 };
 
 // Each update begins with its request.
-std::string DraftRequest(const RoundId& round, bool with_state) {
-  return Concat(with_state ? DraftRelay::kSoloStart : DraftRelay::kStart, round.digest.View());
+std::string DraftRequest(const RoundId& round) {
+  return Concat(DraftRelay::kStart, round.digest.View());
 }
 
 }  // namespace
@@ -53,36 +53,30 @@ void DraftRelay::SendWith(Send send) {
   send_ = std::move(send);
 }
 
-bool DraftRelay::SendTo(NodeIndex peer, std::string notice, NoticeFeature needed) {
+bool DraftRelay::SendTo(NodeIndex peer, std::string notice, NoticeOrder order) {
   const std::lock_guard lock(send_mutex_);
-  return send_ && send_(peer, std::move(notice), needed);
+  return send_ && send_(peer, std::move(notice), order);
 }
 
 bool DraftRelay::Receive(NodeIndex peer, std::string_view notice) {
-  const bool has_state = notice.starts_with(kSoloStart);
   ByteReader in(notice);
-  in.Raw(has_state ? kSoloStart.size() : kStart.size());
+  in.Raw(kStart.size());
   const RoundId round{in.ReadDigest()};
   const std::lock_guard lock(mutex_);
   if (in.AtEnd()) {
     std::deque<Watcher>& wanted = wanted_[peer];
-    wanted.push_back({round, has_state});
+    wanted.push_back({round});
     if (wanted.size() > kMaxRelayedRounds) wanted.pop_front();
     return true;
   }
-  TextChange text, thoughts;
+  const TextChange text = TextChange::Read(in);
+  const TextChange thoughts = TextChange::Read(in);
   SoloSoFar solo;
-  if (has_state) {
-    text = TextChange::Read(in);
-    thoughts = TextChange::Read(in);
-    solo.error = in.String();
-    solo.continues_if_stopped = in.U8() != 0;
-  } else {
-    text.kept = in.U32();
-    text.more = in.Raw(notice.size() - kStart.size() - Digest::kSize - sizeof(uint32_t));
+  solo.error = in.String();
+  solo.continues_if_stopped = in.U8() != 0;
+  if (!in.AtEnd() || text.size() > limits::kMaxPayloadBytes || thoughts.size() > kMaxThoughtBytes) {
+    return false;
   }
-  const size_t max_text = has_state ? limits::kMaxPayloadBytes : kMaxTextBytes;
-  if (!in.AtEnd() || text.size() > max_text || thoughts.size() > kMaxThoughtBytes) return false;
   const auto awaited = std::ranges::find(awaited_, round, &Awaited::round);
   if (awaited == awaited_.end() || awaited->member != peer) return true;
   if (!text.Follows(awaited->text) || !thoughts.Follows(awaited->solo.thoughts)) return true;
@@ -103,16 +97,14 @@ void DraftRelay::Show(Awaited& awaited) {
   awaited.show({awaited.text, SoloSoFar{solo.thoughts, solo.error, solo.continues_if_stopped}});
 }
 
-void DraftRelay::Request(const RoundId& round, NodeIndex member, bool firm) {
+void DraftRelay::Request(const RoundId& round, NodeIndex member) {
   {
     const std::lock_guard lock(mutex_);
     if (std::ranges::count(awaited_, round, &Awaited::round) > 0) return;
     awaited_.push_back({round, member, std::chrono::steady_clock::now()});
     if (awaited_.size() > kMaxRelayedRounds) awaited_.pop_front();
   }
-  if (SendTo(member, DraftRequest(round, /*with_state=*/true), NoticeFeature::kSoloDraft)) return;
-  SendTo(member, DraftRequest(round, /*with_state=*/false),
-         firm ? NoticeFeature::kFirmDraft : NoticeFeature::kDraft);
+  SendTo(member, DraftRequest(round), NoticeOrder::kBeforeEnvelopes);
 }
 
 void DraftRelay::OnEvent(const RoundId& round, const RoundEvent& event) {
@@ -128,24 +120,17 @@ void DraftRelay::OnEvent(const RoundId& round, const RoundEvent& event) {
 }
 
 void DraftRelay::Update(NodeIndex peer, const AnswerSoFar& so_far, Watcher& watcher) {
-  const size_t max_text = watcher.reads_state ? limits::kMaxPayloadBytes : kMaxTextBytes;
   const SoloSoFar solo = so_far.solo.value_or(SoloSoFar());
-  const auto text = TextChange::Between(watcher.text, Utf8Prefix(so_far.text, max_text));
+  const auto text =
+      TextChange::Between(watcher.text, Utf8Prefix(so_far.text, limits::kMaxPayloadBytes));
   const auto thoughts = TextChange::Between(watcher.thoughts, solo.thoughts);
   ByteWriter out;
-  out.Raw(DraftRequest(watcher.round, watcher.reads_state));
-  if (watcher.reads_state) {
-    text.Write(out);
-    thoughts.Write(out);
-    out.String(solo.error);
-    out.U8(solo.continues_if_stopped ? 1 : 0);
-  } else {
-    if (text.kept == watcher.text.size() && text.more.empty()) return;
-    out.U32(static_cast<uint32_t>(text.kept));
-    out.Raw(text.more);
-  }
-  // The request has shown that the peer reads this kind.
-  if (!SendTo(peer, out.bytes(), NoticeFeature::kDraft)) return;
+  out.Raw(DraftRequest(watcher.round));
+  text.Write(out);
+  thoughts.Write(out);
+  out.String(solo.error);
+  out.U8(solo.continues_if_stopped ? 1 : 0);
+  if (!SendTo(peer, out.bytes(), NoticeOrder::kAny)) return;
   text.ApplyTo(watcher.text);
   thoughts.ApplyTo(watcher.thoughts);
 }

@@ -22,27 +22,20 @@ namespace decentd {
 // Of one seat. Thread-safe. REQUIRES: a shared_ptr owns it.
 class DraftRelay : public std::enable_shared_from_this<DraftRelay> {
  public:
-  // Notices begin with one of these. The first kind has only the text, and serves peers without the
-  // feature `solo_drafts`. A member replies in the kind of the request.
-  static constexpr std::string_view kStart = "draft\n", kSoloStart = "solo\n";
-  // Of a whole draft of the first kind, and of one update of the second.
-  static constexpr size_t kMaxTextBytes = 128 << 10;
-  // Returns false if the peer has no link, or lacks the feature.
-  using Send = std::function<bool(NodeIndex peer, std::string notice, NoticeFeature needed)>;
+  static constexpr std::string_view kStart = "solo\n";  // of each notice
+  static constexpr size_t kMaxTextBytes = 128 << 10;    // of one update
+  // Returns false if the peer has no link or a full queue.
+  using Send = std::function<bool(NodeIndex peer, std::string notice, NoticeOrder order)>;
 
   explicit DraftRelay(std::shared_ptr<DraftBoard> board) : board_(std::move(board)) {}
 
-  static bool Reads(std::string_view notice) {
-    return notice.starts_with(kStart) || notice.starts_with(kSoloStart);
-  }
   // After it returns, the previous function is no longer called. Can be empty.
   void SendWith(Send send);
   // Returns false for a malformed notice.
   bool Receive(NodeIndex peer, std::string_view notice);
 
   // At the watching node. The board must expect the round, and receive each event afterwards.
-  // `firm`: only from a peer that never takes back the text of `decent-solo`.
-  void Request(const RoundId& round, NodeIndex member, bool firm = false);
+  void Request(const RoundId& round, NodeIndex member);
   void OnEvent(const RoundId& round, const RoundEvent& event);
 
   // At the round's only member. Extends `own`, which can be empty, to the peers that have asked.
@@ -62,11 +55,10 @@ class DraftRelay : public std::enable_shared_from_this<DraftRelay> {
   // A peer's request, and the part of the draft that it has received.
   struct Watcher {
     RoundId round;
-    bool reads_state = false;  // its request began with kSoloStart
     std::string text{}, thoughts{};
   };
 
-  bool SendTo(NodeIndex peer, std::string notice, NoticeFeature needed);
+  bool SendTo(NodeIndex peer, std::string notice, NoticeOrder order);
   void Update(NodeIndex peer, const AnswerSoFar& so_far, Watcher& watcher);
   static void Show(Awaited& awaited);
 

@@ -157,7 +157,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
     link_options.on_notice = [board, keeper, archives = environment.archives,
                               seat = seat.get()](NodeIndex peer, std::string bytes) {
       bool valid = false;
-      if (DraftRelay::Reads(bytes)) {
+      if (bytes.starts_with(DraftRelay::kStart)) {
         valid = seat->relay_->Receive(peer, bytes);
       } else if (archives != nullptr && bytes.starts_with(ArchiveExchange::kStart)) {
         valid = archives->Receive(seat->roster_.node(peer).key, bytes);
@@ -183,12 +183,12 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
 }
 
 void Seat::StartRelay() {
-  relay_->SendWith([this](NodeIndex peer, std::string notice, NoticeFeature needed) {
-    return links_->SendNotice(peer, std::move(notice), needed);
+  relay_->SendWith([this](NodeIndex peer, std::string notice, NoticeOrder order) {
+    return links_->SendNotice(peer, std::move(notice), order);
   });
   drafts_->RequestWith(this, [this](const RoundId& round, const Query& query) {
     const std::optional<NodeIndex> member = roster_.FindName(query.members.front());
-    if (member && member != self_) relay_->Request(round, *member, IsSolo(query));
+    if (member && member != self_) relay_->Request(round, *member);
   });
 }
 
@@ -224,10 +224,6 @@ void Seat::SetAddresses(const Roster& moved) {
 
 bool Seat::SendNotice(NodeIndex peer, const std::string& bytes) {
   return peer != self_ && links_->SendNotice(peer, bytes);
-}
-
-bool Seat::SendArchiveNotice(NodeIndex peer, const std::string& bytes) {
-  return peer != self_ && links_->SendNotice(peer, bytes, NoticeFeature::kArchive);
 }
 
 void Seat::Stop() {

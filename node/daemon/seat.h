@@ -79,9 +79,8 @@ class Seat {
   std::optional<int64_t> TimeOfPeers();
   // Uses the addresses of `moved`. REQUIRES: it has the same cluster_id.
   void SetAddresses(const Roster& moved);
-  // Returns false if the peer has no link or a full queue, or does not accept notices.
+  // Returns false if the peer has no link or a full queue.
   bool SendNotice(NodeIndex peer, const std::string& bytes);
-  bool SendArchiveNotice(NodeIndex peer, const std::string& bytes);
 
   // Stops until the next start. Open rounds stay in the journal. Idempotent.
   void Stop();

@@ -33,7 +33,7 @@ bool Seats::SendArchiveNotice(const PublicKey& member, const std::string& notice
   if (!Present()->record.roster.FindKey(member)) return false;
   return std::ranges::any_of(served(), [&](const AdoptedPtr& one) {
     const std::optional<NodeIndex> peer = one->record.roster.FindKey(member);
-    return peer && one->seat->SendArchiveNotice(*peer, notice);
+    return peer && one->seat->SendNotice(*peer, notice);
   });
 }
 

@@ -78,7 +78,7 @@ void FrameReader::ReadEnvelopes(NodeIndex peer, const peer::v1::Envelopes& envel
                                 Result& out) const {
   if (!envelopes.linked().empty()) {
     out.inputs.push_back(
-        input::PeerLinks{peer, journal::DecodeNodes(envelopes.linked()), envelopes.forwards()});
+        input::PeerLinks{peer, journal::DecodeNodes(envelopes.linked())});
   }
   if (envelopes.has_health()) {
     out.bytes += envelopes.health().ByteSizeLong();

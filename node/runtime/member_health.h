@@ -29,8 +29,7 @@ class MemberHealth {
   void OnReport(NodeIndex member, Health health, int64_t now_ms);
   // A new link can belong to a restarted node with other settings.
   void OnLinkUp(NodeIndex member) { abstained_.erase(member); }
-  // Abstentions are the only source for members of older releases, and for those without a direct
-  // link.
+  // Abstentions are the only source for members without a direct link.
   void OnNotice(const Round& round, const Notice& notice);
 
   // Lets reports expire. True if the results of SilentIn have changed. Rounds journal each change,

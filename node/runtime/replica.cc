@@ -31,7 +31,7 @@ Replica::Replica(const Roster& roster, const Options& options, const Signer& sig
       evidence_(std::move(evidence)),
       admission_(roster),
       waiting_(roster),
-      reachability_(roster, options.self, now.monotonic_ms, options.gossips),
+      reachability_(roster, options.self, now.monotonic_ms),
       forwarding_(roster, options.self, reachability_),
       exchange_(roster, archive_, admission_),
       record_fetch_(roster),
@@ -132,7 +132,7 @@ void Replica::SendHeartbeat() {
     ToProto(SignStatement(signer_, roster_, self_, Heartbeat{options_.boot, *counter}),
             frame->mutable_envelopes()->add_envelopes());
     frame->mutable_envelopes()->set_linked(journal::EncodeNodes(reachability_.linked()));
-    frame->mutable_envelopes()->set_forwards(options_.gossips);
+    frame->mutable_envelopes()->set_forwards(true);
     out_.Send(std::nullopt, std::move(frame));
   }
   for (const auto& [peer, heartbeats] : reachability_.TakeRelays()) {

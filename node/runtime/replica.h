@@ -49,9 +49,6 @@ class Replica {
     uint64_t boot = 1;               // start counter of the database
     LiveSetting<uint32_t> max_own_rounds = 1024;  // open rounds that clients of this node submitted
     Retention retention;
-    // False only in simulations of release 37bc397. Such a node forwards no message of a round, and
-    // counts each member without a link as absent.
-    bool gossips = true;
     Receivers::Options receivers{};
     spending::Spending* spending = nullptr;  // null: model calls are neither counted nor limited
     std::optional<NodeSet> removed{};        // as in input::Switched; set if the roster is closing
@@ -149,7 +146,7 @@ class Replica {
   void On(input::PeerCancellation& in);
   void On(input::Have& in);
   void On(input::Want& in);
-  void On(input::PeerLinks& in) { reachability_.OnReport(in.from, {in.linked, in.forwards}); }
+  void On(input::PeerLinks& in) { reachability_.OnReport(in.from, in.linked); }
   void On(input::PeerHealth& in);
   void On(input::Receiving& in);
   void On(input::Record& in);

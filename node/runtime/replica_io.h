@@ -42,7 +42,6 @@ struct Want {
 struct PeerLinks {
   NodeIndex from;
   NodeSet linked;
-  bool forwards = false;
 };
 struct PeerHealth {
   NodeIndex from;

@@ -16,8 +16,6 @@ namespace {
 
 // A replayed round can have been cancelled or decided meanwhile, so its calls wait for the peers.
 constexpr int64_t kMaxHearingMs = 10'000;
-// Nodes before release 0.6 send a cancellation only in reply to this node's list of rounds.
-constexpr int64_t kReplyToListMs = 250;
 
 bool IsSame(const Statement& statement, const Envelope& envelope) {
   return std::visit(
@@ -208,16 +206,15 @@ void Replica::AfterReplay() {
   }
 }
 
-// Behind a hub, the node's only peer speaks for the others.
+// A peer sends a cancellation before its list. Behind a hub, the node's only peer speaks for the
+// others.
 void Replica::OnListed(OpenRound& open, NodeIndex peer) {
   const int64_t now_ms = now_.monotonic_ms;
   if (open.held_until_ms <= now_ms) return;
   open.listed_by.Add(peer);
   const bool by_quorum = open.listed_by.Size() + 1 >= roster_.n() - roster_.f();
   const bool by_all_links = (reachability_.linked() - open.listed_by).Empty();
-  if (by_quorum || (by_all_links && reachability_.HasQuorum(now_ms))) {
-    open.held_until_ms = std::min(open.held_until_ms, now_ms + kReplyToListMs);
-  }
+  if (by_quorum || (by_all_links && reachability_.HasQuorum(now_ms))) open.held_until_ms = now_ms;
 }
 
 }  // namespace decentd

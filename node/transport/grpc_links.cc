@@ -42,12 +42,7 @@ EncodedFrame Greeting(const LinkOptions& options) {
   hello.set_boot(options.boot);
   std::random_device entropy;
   hello.set_instance(std::uniform_int_distribution<uint64_t>()(entropy));
-  hello.add_features(kPiecesFeature);
-  hello.add_features(kNoticesFeature);
-  hello.add_features(kDraftsFeature);
-  hello.add_features(kFirmDraftsFeature);
-  hello.add_features(kSoloDraftsFeature);
-  hello.add_features(kArchiveFeature);
+  for (const char* feature : kLinkFeatures) hello.add_features(feature);
   return EncodeFrame(frame);
 }
 
@@ -298,15 +293,14 @@ void GrpcLinks::CountFault(NodeIndex peer) {
   if (PeerLink* link = impl_->Find(peer)) link->CountFault();
 }
 
-bool GrpcLinks::SendNotice(NodeIndex peer, std::string body, NoticeFeature kind) {
+bool GrpcLinks::SendNotice(NodeIndex peer, std::string body, NoticeOrder order) {
   PeerLink* link = impl_->Find(peer);
   if (link == nullptr || body.size() > kMaxNoticeBytes) return false;
   peer::v1::Frame frame;
   frame.mutable_notice()->set_body(std::move(body));
   EncodedFrame encoded = EncodeFrame(frame);
-  // The request of a solo's draft.
-  encoded.precedes_envelopes = kind == NoticeFeature::kFirmDraft || kind == NoticeFeature::kSoloDraft;
-  return link->Send(std::move(encoded), kind);
+  encoded.precedes_envelopes = order == NoticeOrder::kBeforeEnvelopes;
+  return link->SendNotice(std::move(encoded));
 }
 
 void GrpcLinks::SetAddresses(NodeIndex peer, std::vector<std::string> addresses) {

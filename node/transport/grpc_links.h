@@ -34,9 +34,9 @@ class GrpcLinks final : public Links {
   std::vector<PeerState> States() const override;
   void CountFault(NodeIndex peer) override;
 
-  // Sends a message to the peer's `on_notice`. Returns false if the peer is not linked, does not
-  // accept notices or has a full queue, or if the body exceeds kMaxNoticeBytes.
-  bool SendNotice(NodeIndex peer, std::string body, NoticeFeature kind = NoticeFeature::kPlain);
+  // Sends a message to the peer's `on_notice`. Returns false if the peer is not linked or has
+  // a full queue, or if the body exceeds kMaxNoticeBytes.
+  bool SendNotice(NodeIndex peer, std::string body, NoticeOrder order = NoticeOrder::kAny);
 
   // Sets new addresses of a peer. If the peer is not linked, the first address is dialled
   // immediately.

@@ -3,6 +3,7 @@
 
 #include <spdlog/logger.h>
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -25,15 +26,12 @@ inline constexpr uint32_t kProtocolVersion = 2;
 // including those with jumbo frames of 9,000 bytes.
 inline constexpr size_t kProbeBytes = 10'000;
 
-// The names in Hello.features.
-inline constexpr char kPiecesFeature[] = "pieces";
-inline constexpr char kNoticesFeature[] = "notices";
-inline constexpr char kDraftsFeature[] = "drafts";
-inline constexpr char kFirmDraftsFeature[] = "firm_drafts";
-inline constexpr char kSoloDraftsFeature[] = "solo_drafts";
-inline constexpr char kArchiveFeature[] = "archive";
-// A peer counts a notice of an unknown kind as a fault.
-enum class NoticeFeature { kNone, kPlain, kDraft, kFirmDraft, kSoloDraft, kArchive };
+// The names in Hello.features. A node lists all of them, and rejects a peer that lacks one.
+inline constexpr std::array kLinkFeatures{"pieces",      "notices",     "drafts",
+                                          "firm_drafts", "solo_drafts", "archive"};
+
+// Whether later Envelopes may overtake a notice that waits behind a large frame.
+enum class NoticeOrder : uint8_t { kAny, kBeforeEnvelopes };
 
 inline constexpr size_t kMaxNoticeBytes = 256 * 1024;
 
@@ -92,8 +90,7 @@ struct LinkOptions {
   LinkTimes times;
   std::shared_ptr<spdlog::logger> log;
   LinkReceiver* receiver = nullptr;  // must outlive the links; called before Start returns
-  // Both are optional, and are called like the receiver. The first one follows its OnLinkUp, if the
-  // peer accepts notices.
+  // Both are optional, and are called like the receiver. The first one follows its OnLinkUp.
   std::function<void(NodeIndex peer)> on_notice_link{};
   std::function<void(NodeIndex peer, std::string body)> on_notice{};
 };

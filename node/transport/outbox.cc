@@ -7,6 +7,11 @@
 #include "node/transport/pieces.h"
 
 namespace decentd {
+namespace {
+
+bool IsLarge(const EncodedFrame& frame) { return frame.bytes.size() > kPieceBytes; }
+
+}  // namespace
 
 EncodedFrame EncodeFrame(const peer::v1::Frame& frame) {
   auto* bytes = new std::string(frame.SerializeAsString());
@@ -26,10 +31,6 @@ EncodedFrame FrameEncoder::Encode(const FramePtr& frame) {
   last_ = frame;
   encoded_ = encoded;
   return encoded;
-}
-
-bool Outbox::IsLarge(const EncodedFrame& frame) const {
-  return pieces_ && frame.bytes.size() > kPieceBytes;
 }
 
 bool Outbox::Push(EncodedFrame frame) {
@@ -59,7 +60,6 @@ grpc::ByteBuffer Outbox::Pop(size_t& frames) {
 }
 
 grpc::ByteBuffer Outbox::PopMerged(std::deque<EncodedFrame>& queue, size_t& frames) {
-  const size_t limit = pieces_ ? kPieceBytes : kMergedBytes;
   std::vector<grpc::Slice> slices;
   size_t merged = 0;
   do {
@@ -71,7 +71,7 @@ grpc::ByteBuffer Outbox::PopMerged(std::deque<EncodedFrame>& queue, size_t& fram
     queue.pop_front();
     if (!mergeable) break;
   } while (!queue.empty() && queue.front().envelopes &&
-           merged + queue.front().bytes.size() <= limit);
+           merged + queue.front().bytes.size() <= kPieceBytes);
   frames = slices.size();
   return grpc::ByteBuffer(slices.data(), slices.size());
 }

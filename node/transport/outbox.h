@@ -36,20 +36,14 @@ class FrameEncoder {
   EncodedFrame encoded_;
 };
 
-// Not thread-safe. Frames leave in order, but control frames leave first. With pieces, small
+// Not thread-safe. Frames leave in order, but control frames leave first. Small
 // Envelopes frames also overtake a queue with a large frame. They then alternate with that queue.
 class Outbox {
  public:
-  // The maximum size of merged frames. Large enough to save system calls, and small enough that
-  // control frames do not wait long.
-  static constexpr size_t kMergedBytes = 256 * 1024;
   // A tiny frame needs several times its size in memory.
   static constexpr size_t kMaxFrames = 65'536;
 
   explicit Outbox(size_t max_bytes) : max_bytes_(max_bytes) {}
-
-  // The peer accepts pieces. REQUIRES: only control frames were pushed so far.
-  void UsePieces() { pieces_ = true; }
 
   // Returns false if the queue has no room for the frame.
   bool Push(EncodedFrame frame);
@@ -69,12 +63,10 @@ class Outbox {
   void ClearFrames();  // control frames stay
 
  private:
-  bool IsLarge(const EncodedFrame& frame) const;
   grpc::ByteBuffer PopMerged(std::deque<EncodedFrame>& queue, size_t& frames);
   grpc::ByteBuffer PopPiece(size_t& frames);
 
   const size_t max_bytes_;
-  bool pieces_ = false;
   size_t bytes_ = 0;         // size of frames_ and overtaking_
   size_t large_frames_ = 0;  // in frames_
   size_t cut_bytes_ = 0;     // of the first of frames_

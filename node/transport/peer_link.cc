@@ -1,6 +1,7 @@
 #include "node/transport/peer_link.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
@@ -26,13 +27,12 @@ milliseconds FirstBackoff(const LinkOptions& options) {
   return std::max(options.times.first_backoff, std::min(waves, options.times.longest_backoff));
 }
 
-bool Announces(const peer::v1::Hello& hello, std::string_view feature) {
-  return std::find(hello.features().begin(), hello.features().end(), feature) !=
-         hello.features().end();
+std::optional<std::string_view> MissingFeature(const peer::v1::Hello& hello) {
+  for (const std::string_view feature : kLinkFeatures) {
+    if (std::count(hello.features().begin(), hello.features().end(), feature) == 0) return feature;
+  }
+  return std::nullopt;
 }
-
-// Earlier releases send no instance.
-uint64_t ProcessOf(const peer::v1::Hello& hello) { return hello.instance() ^ hello.boot(); }
 
 // Ends a call with a status and deletes itself.
 class Refusal final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer> {
@@ -237,7 +237,10 @@ void PeerLink::OnHello(const StreamPtr& stream, const peer::v1::Hello& hello, Ac
                                grpc::Status(grpc::StatusCode::FAILED_PRECONDITION, problem));
     return;
   }
-  NoteProcess(ProcessOf(hello), steady_clock::now());
+  if (const auto missing = MissingFeature(hello)) {
+    return RejectOldRelease(stream, hello, *missing, actions);
+  }
+  NoteProcess(hello.instance(), steady_clock::now());
   if (live_ && hello.boot() < live_boot_) {
     actions.close.emplace_back(
         stream, grpc::Status(grpc::StatusCode::FAILED_PRECONDITION,
@@ -258,6 +261,24 @@ void PeerLink::OnHello(const StreamPtr& stream, const peer::v1::Hello& hello, Ac
     return;
   }
   Adopt(stream, hello, actions);
+}
+
+// The peer finds no problem in this node's hello. It would keep the stream, and may have sent its
+// first ping already, which is no fault.
+void PeerLink::RejectOldRelease(const StreamPtr& stream, const peer::v1::Hello& hello,
+                                std::string_view missing_feature, Actions& actions) {
+  const grpc::Status status(
+      grpc::StatusCode::FAILED_PRECONDITION,
+      absl::StrCat(name(), " needs an upgrade to release ", env_.options.software_version,
+                   ": its release ", Printable(hello.software_version(), 64),
+                   " lacks the link feature '", std::string(missing_feature), "'"));
+  if (!live_) SetState("other version", status.error_message());
+  actions.close.emplace_back(stream, status);
+  if (stream == accepted_) accepted_.reset();
+  if (stream == dialling_) {
+    dial_judged_ = true;
+    DialFailed(status);
+  }
 }
 
 void PeerLink::Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Actions& actions) {
@@ -284,18 +305,12 @@ void PeerLink::Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Acti
   if (accepted_ == stream) accepted_.reset();
   live_ = stream;
   live_boot_ = hello.boot();
-  live_process_ = ProcessOf(hello);
+  live_process_ = hello.instance();
   live_since_ = last_frame_ = steady_clock::now();
   address_ = stream->address();
   version_ = Printable(hello.software_version(), 64);
   answer_provider_ = Printable(hello.answer_provider(), 128);
   judge_provider_ = Printable(hello.judge_provider(), 128);
-  if (Announces(hello, kPiecesFeature)) stream->UsePieces();
-  accepts_notices_ = Announces(hello, kNoticesFeature);
-  accepts_drafts_ = Announces(hello, kDraftsFeature);
-  writes_firm_drafts_ = Announces(hello, kFirmDraftsFeature);
-  writes_solo_drafts_ = Announces(hello, kSoloDraftsFeature);
-  accepts_archive_ = Announces(hello, kArchiveFeature);
   proven_ = probe_lost_ = false;
   Ping(live_since_, actions);
   env_.wake();
@@ -314,7 +329,6 @@ void PeerLink::Prove() {
   }
   proven_boot_ = live_boot_;
   events_.push_back({Event::Type::kUp, live_, {}});
-  if (accepts_notices_) events_.push_back({Event::Type::kAcceptsNotices, live_, {}});
   state_ = "linked";
   detail_.clear();
   Log(*env_.options.log, spdlog::level::info, {"linked", name(), ""},
@@ -389,8 +403,6 @@ void PeerLink::Drain() {
     switch (event.type) {
       case Event::Type::kUp:
         receiver.OnLinkUp(peer_);
-        break;
-      case Event::Type::kAcceptsNotices:
         if (env_.options.on_notice_link) env_.options.on_notice_link(peer_);
         break;
       case Event::Type::kDown:

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -44,7 +45,9 @@ class PeerLink final : public StreamOwner {
   void OnOtherRoster(const ReportedRoster& roster);
 
   // Returns false if the frame is dropped.
-  bool Send(EncodedFrame frame, NoticeFeature notice = NoticeFeature::kNone);
+  bool Send(EncodedFrame frame);
+  // The same, but a notice without a link does not count as a dropped frame.
+  bool SendNotice(EncodedFrame frame);
   void CountDropped() { ++counters_.frames_dropped; }
   void CountFault();
   void SetAddresses(std::vector<std::string> addresses);
@@ -65,7 +68,7 @@ class PeerLink final : public StreamOwner {
 
  private:
   struct Event {
-    enum class Type { kUp, kAcceptsNotices, kDown, kReceiving, kFrame } type;
+    enum class Type { kUp, kDown, kReceiving, kFrame } type;
     StreamPtr stream;
     peer::v1::Frame frame;
   };
@@ -87,6 +90,8 @@ class PeerLink final : public StreamOwner {
   bool OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& actions);
   void OnHello(const StreamPtr& stream, const peer::v1::Hello& hello, Actions& actions);
   std::string HelloProblem(const peer::v1::Hello& hello, std::string& state) const;
+  void RejectOldRelease(const StreamPtr& stream, const peer::v1::Hello& hello,
+                        std::string_view missing_feature, Actions& actions);
   void Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Actions& actions);
   void NoteProcess(uint64_t process, SteadyTime now);
   std::string SecondDaemon(SteadyTime now) const;  // empty without one
@@ -138,8 +143,6 @@ class PeerLink final : public StreamOwner {
   int slowness_ = 1;                  // of the latest Tick
   int failed_probes_ = 0;             // streams in a row that ended before they were proven
   bool probe_lost_ = false;           // TCP cannot deliver the first ping of live_
-  bool accepts_notices_ = false, accepts_drafts_ = false, accepts_archive_ = false;
-  bool writes_firm_drafts_ = false, writes_solo_drafts_ = false;
   uint64_t live_boot_ = 0, proven_boot_ = 0;
   SteadyTime live_since_, last_frame_, next_ping_, next_probe_, ping_sent_;
   SteadyTime last_sent_, next_receiving_;

@@ -167,15 +167,18 @@ void PeerLink::Cut() {
   actions.Run();
 }
 
-bool PeerLink::Send(EncodedFrame frame, NoticeFeature notice) {
+bool PeerLink::SendNotice(EncodedFrame frame) {
+  {
+    std::lock_guard lock(mutex_);
+    if (!proven_) return false;
+  }
+  return Send(std::move(frame));
+}
+
+bool PeerLink::Send(EncodedFrame frame) {
   StreamPtr stream;
   {
     std::lock_guard lock(mutex_);
-    if (notice == NoticeFeature::kDraft && !accepts_drafts_) return false;
-    if (notice == NoticeFeature::kFirmDraft && !writes_firm_drafts_) return false;
-    if (notice == NoticeFeature::kSoloDraft && !writes_solo_drafts_) return false;
-    if (notice == NoticeFeature::kArchive && !accepts_archive_) return false;
-    if (notice != NoticeFeature::kNone && !(proven_ && accepts_notices_)) return false;
     if (proven_) stream = live_;
     last_sent_ = steady_clock::now();
     // If this frame is lost, the link fails. The frame therefore replaces a test of the path.

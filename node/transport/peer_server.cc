@@ -131,11 +131,8 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     // Locked until the call is accepted, so that a closed door accepts no calls.
     std::shared_lock lock(mutex_);
     const std::optional<Digest> wanted = RosterOf(*context);
-    const auto fits = [&](const Opened& opened) {
-      return wanted ? opened.roster.cluster_id() == *wanted
-                    : key.ok() && opened.roster.FindKey(*key).has_value();
-    };
-    const auto opened = std::ranges::find_if(opened_, fits);
+    const auto opened = std::ranges::find_if(
+        opened_, [&](const Opened& one) { return one.roster.cluster_id() == wanted; });
     grpc::StatusCode code = grpc::StatusCode::UNAUTHENTICATED;
     std::string reason;
     auto level = spdlog::level::warn;
@@ -145,15 +142,19 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     } else if (!key.ok()) {
       reason = absl::StrCat(key.status().message(), ": compare `decentctl roster show` on ",
                             Name(opened_.front()), " and on the caller");
+    } else if (!wanted) {
+      code = grpc::StatusCode::FAILED_PRECONDITION;
+      reason = absl::StrCat("the caller needs an upgrade: its release is too old for ",
+                            Name(opened_.front()), ", because it names no roster");
     } else if (opened == opened_.end()) {
       code = grpc::StatusCode::FAILED_PRECONDITION;
-      reason = OtherRoster(wanted);
+      reason = OtherRoster(*wanted);
       // Members change the roster one after another. The caller warns if it has no second roster.
       for (const Opened& one : opened_) {
         const std::optional<NodeIndex> caller = one.roster.FindKey(*key);
         if (!caller) continue;
         level = spdlog::level::info;
-        if (wanted && *caller != one.self) {
+        if (*caller != one.self) {
           one.on_other_roster(*caller, {ShortId(*wanted), EpochOfCall(*context)});
         }
       }
@@ -212,13 +213,12 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
   static const std::string& Name(const Opened& opened) {
     return opened.roster.node(opened.self).name;
   }
-  std::string OtherRoster(const std::optional<Digest>& wanted) const {
+  std::string OtherRoster(const Digest& wanted) const {
     std::vector<ReportedRoster> served;
     for (const Opened& opened : opened_) {
       served.push_back({ShortId(opened.roster.cluster_id()), opened.roster.epoch()});
     }
-    return OtherRosterReply(Name(opened_.front()), served,
-                            wanted ? ShortId(*wanted) : "that of the caller");
+    return OtherRosterReply(Name(opened_.front()), served, ShortId(wanted));
   }
 
   const Options options_;

@@ -17,7 +17,7 @@
 
 namespace decentd {
 
-// A call without a roster (kClusterMetadata) uses the oldest roster that contains the caller's key.
+// Each call names its roster in kClusterMetadata.
 // Thread-safe. Must outlive its doors.
 class PeerServer {
  public:

@@ -1,5 +1,5 @@
-// The words with which a node rejects a call for another roster, and their reader. Earlier releases
-// send the same beginnings, so these are a part of the protocol (SPEC.md, section 10). Pure.
+// The words with which a node rejects a call for another roster, and their reader. Peers
+// parse these words, so they are a part of the protocol (SPEC.md, section 10). Pure.
 #pragma once
 
 #include <cstdint>

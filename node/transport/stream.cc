@@ -48,11 +48,6 @@ size_t Stream::control_waiting() const {
   return outbox_.control_frames();
 }
 
-void Stream::UsePieces() {
-  std::lock_guard lock(mutex_);
-  outbox_.UsePieces();
-}
-
 void Stream::Flush() {
   {
     std::lock_guard lock(mutex_);

@@ -23,10 +23,9 @@
 
 namespace decentd {
 
-// The metadata key with the hex cluster_id of the caller's roster. The first releases did not send
-// it.
+// The metadata key with the hex cluster_id of the caller's roster.
 inline constexpr char kClusterMetadata[] = "decentd-cluster";
-// The same for its epoch in decimal. Releases up to 5bc09267 neither send nor read it.
+// The same for its epoch in decimal.
 inline constexpr char kEpochMetadata[] = "decentd-epoch";
 
 // The maximum size of received messages. Larger than the maximum frame, so that slightly longer
@@ -83,7 +82,6 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void QueueControl(EncodedFrame frame);
   size_t control_waiting() const;  // number of control frames
   void Flush();
-  void UsePieces();  // as in Outbox
   // For the received pieces. Only OnMessage may use it.
   PieceAssembly& assembly() { return assembly_; }
 

@@ -5,18 +5,16 @@
 namespace decentd {
 namespace {
 
-// The parameter: whether the member has the feature `solo_drafts`.
-class DraftRelayTest : public testing::TestWithParam<bool> {
+class DraftRelayTest : public testing::Test {
  protected:
   static constexpr NodeIndex kWatcher{0}, kMember{1}, kStranger{2};
 
   DraftRelayTest() {
-    watcher_->SendWith([&](NodeIndex, const auto& bytes, NoticeFeature needed) {
-      return (GetParam() || needed != NoticeFeature::kSoloDraft) &&
-             member_->Receive(kWatcher, bytes);
+    watcher_->SendWith([&](NodeIndex, const auto& bytes, NoticeOrder order) {
+      EXPECT_EQ(order, NoticeOrder::kBeforeEnvelopes);
+      return member_->Receive(kWatcher, bytes);
     });
-    member_->SendWith([&](NodeIndex, const auto& bytes, NoticeFeature) {
-      EXPECT_EQ(bytes.starts_with(DraftRelay::kSoloStart), GetParam());
+    member_->SendWith([&](NodeIndex, const auto& bytes, NoticeOrder) {
       return watcher_->Receive(sender_, bytes);
     });
     board_->Expect(round_);
@@ -38,9 +36,7 @@ class DraftRelayTest : public testing::TestWithParam<bool> {
   TextSoFar write_;
 };
 
-INSTANTIATE_TEST_SUITE_P(BothKinds, DraftRelayTest, testing::Bool());
-
-TEST_P(DraftRelayTest, ShowsOnlyTheMembersWholeTextUntilItsAnswer) {
+TEST_F(DraftRelayTest, ShowsOnlyTheMembersWholeTextUntilItsAnswer) {
   write_({"early"});
   RoundEvent event;
   watcher_->OnEvent(round_, event);
@@ -57,21 +53,21 @@ TEST_P(DraftRelayTest, ShowsOnlyTheMembersWholeTextUntilItsAnswer) {
   EXPECT_EQ(shown_, (std::vector<std::string>{"early", "early words", "again"}));
 }
 
-TEST_P(DraftRelayTest, OnlyTheNewerKindHasThoughtsAndTheState) {
+TEST_F(DraftRelayTest, ShowsThoughtsAndTheState) {
   watcher_->OnEvent(round_, {});
   write_({"", SoloSoFar{"Hm"}});
   write_({"", SoloSoFar{"Hm, so", "a\nb", true}});
-  EXPECT_EQ(shown_.size(), GetParam() ? 2U : 0U);
-  EXPECT_EQ(solo_.thoughts + solo_.error, GetParam() ? "Hm, soa b" : "");
-  EXPECT_EQ(solo_.continues_if_stopped, GetParam());
+  EXPECT_EQ(shown_.size(), 2U);
+  EXPECT_EQ(solo_.thoughts + solo_.error, "Hm, soa b");
+  EXPECT_TRUE(solo_.continues_if_stopped);
 }
 
-TEST_P(DraftRelayTest, BoundsTheTextAndRejectsMalformedNotices) {
+TEST_F(DraftRelayTest, BoundsTheTextAndRejectsMalformedNotices) {
   watcher_->OnEvent(round_, {});
-  const std::string start(GetParam() ? DraftRelay::kSoloStart : DraftRelay::kStart);
+  const std::string start(DraftRelay::kStart);
   const std::string text(3 * DraftRelay::kMaxTextBytes, 'a');
   for (int update = 0; update < 3; ++update) write_({text});
-  EXPECT_EQ(shown_.back().size(), (GetParam() ? 2 : 1) * DraftRelay::kMaxTextBytes);
+  EXPECT_EQ(shown_.back().size(), 2 * DraftRelay::kMaxTextBytes);
   EXPECT_FALSE(watcher_->Receive(kMember, start + "short"));
   EXPECT_FALSE(watcher_->Receive(kMember, start + std::string(36, '\0') + text));
   EXPECT_FALSE(member_->WithWatchers({Sha256("unwatched")}, nullptr));

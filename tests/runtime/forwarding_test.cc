@@ -30,9 +30,9 @@ NodeSet SetOf(std::initializer_list<int> nodes) {
 // The view of node 0.
 class Topology : public ::testing::Test {
  protected:
-  void Peer(int peer, std::initializer_list<int> links, bool forwards = true) {
+  void Peer(int peer, std::initializer_list<int> links) {
     reach_.OnLinkUp(At(peer), kStart);
-    reach_.OnReport(At(peer), {SetOf(links), forwards});
+    reach_.OnReport(At(peer), SetOf(links));
   }
   void Relayed(int node, int by) {
     reach_.OnHeartbeat(At(by), signed_.Say(node, Heartbeat{1, 1}), kStart);
@@ -44,11 +44,10 @@ class Topology : public ::testing::Test {
   Forwarding forwarding_{signed_.roster(), At(0), reach_};
 };
 
-TEST_F(Topology, TwoBetterSourcesReplaceThisNodeIfBothForward) {
+TEST_F(Topology, TwoBetterSourcesReplaceThisNode) {
   Peer(1, {0, 2, 3});  // the author
   Peer(4, {0, 2, 3});
   Peer(2, {0, 1, 4});
-  Peer(3, {0, 1, 4}, /*forwards=*/false);
   EXPECT_EQ(forwarding_.Dependants(At(1)), SetOf({4}));
   Peer(3, {0, 1, 4});
   EXPECT_EQ(forwarding_.Dependants(At(1)), SetOf({}));
@@ -98,7 +97,7 @@ TEST_F(Topology, AStoppedMemberHasNoPathAndMakesNoHub) {
 class Relay : public LoneReplica {
  protected:
   void Link(int peer, std::initializer_list<int> links) {
-    Step({input::LinkUp{At(peer)}, input::PeerLinks{At(peer), SetOf(links), true}});
+    Step({input::LinkUp{At(peer)}, input::PeerLinks{At(peer), SetOf(links)}});
   }
   // The authors of the messages for single peers, by peer.
   std::map<int, std::vector<int>> Forwarded(std::vector<Input> inputs) {

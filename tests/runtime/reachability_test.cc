@@ -60,7 +60,7 @@ TEST_F(ReachabilityTest, TheNewestHeartbeatOfEachIsRelayedOnceToPeersWithoutItsL
   NodeSet links;
   links.Add(At(0));
   links.Add(At(1));
-  reach_.OnReport(At(3), {links, true});
+  reach_.OnReport(At(3), links);
   Beat(1, 1, 1, kStart);
   Beat(1, 1, 2, kStart);
   Beat(2, 1, 1, kStart);

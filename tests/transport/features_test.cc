@@ -1,4 +1,4 @@
-// The negotiated frames of a link, and the addresses of a name.
+// The notices and pieces of a link, and the addresses of a name.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -38,14 +38,6 @@ TEST_F(TwoNodes, ALargeNoticeArrivesAfterTheLinkIsAnnounced) {
   ASSERT_EQ(arrived.wait_for(kPatience), std::future_status::ready);
   EXPECT_TRUE(arrived.get() == largest);
   EXPECT_EQ(alice->recorder.seen(kBob).frames, 0);
-}
-
-TEST_F(TwoNodes, APeerWithoutFeaturesReceivesNoNotice) {
-  const auto alice = StartNode(roster_, identities_[0], 0);
-  RawStream old(roster_, alice->address(), MakeTls(identities_[1]));
-  ASSERT_TRUE(alice->recorder.WaitUp(kBob));
-  EXPECT_FALSE(alice->links->SendNotice(kBob, "new"));
-  EXPECT_TRUE(old.End().ok());
 }
 
 TEST_F(TwoNodes, AWrongPieceOrANoticeAboveTheLimitEndsTheLink) {

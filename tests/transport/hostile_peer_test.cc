@@ -46,9 +46,12 @@ struct RawCall {
 
 class HostilePeer : public ::testing::Test {
  protected:
-  // `cluster` is the roster that the call names.
+  std::unique_ptr<RawCall> Call(const Node& server, const TlsIdentity* tls) {
+    return Call(server, tls, roster_.cluster_id().Hex());
+  }
+  // `cluster` is the roster that the call names, if any.
   std::unique_ptr<RawCall> Call(const Node& server, const TlsIdentity* tls,
-                                const std::string& cluster = "") {
+                                const std::string& cluster) {
     grpc::SslCredentialsOptions ssl;
     ssl.pem_root_certs = *TrustAnchorPem(identities_[0]->public_key());
     if (tls != nullptr) {
@@ -72,6 +75,7 @@ class HostilePeer : public ::testing::Test {
     frame.mutable_hello()->set_protocol_version(kProtocolVersion);
     frame.mutable_hello()->set_software_version("raw\x1b[31m");
     frame.mutable_hello()->set_boot(1);
+    for (const char* feature : kLinkFeatures) frame.mutable_hello()->add_features(feature);
     return frame;
   }
 
@@ -89,8 +93,17 @@ class HostilePeer : public ::testing::Test {
   const TlsIdentity strangers_tls_ = MakeTls(identities_[2]);
 };
 
-// The first releases name the roster only in the hello, not in the call.
-TEST_F(HostilePeer, ACallThatNamesNoRosterIsJudgedByItsHello) {
+TEST_F(HostilePeer, ACallThatNamesNoRosterIsToldToUpgrade) {
+  auto alice = StartNode(roster_, identities_[0], 0);
+  auto call = Call(*alice, &bobs_tls_, "");
+  Greet(*call);
+  const grpc::Status status = call->End();
+  EXPECT_EQ(status.error_code(), grpc::StatusCode::FAILED_PRECONDITION);
+  EXPECT_THAT(status.error_message(), HasSubstr("upgrade"));
+  EXPECT_EQ(alice->recorder.seen(kBob).ups, 0);
+}
+
+TEST_F(HostilePeer, AHelloWithAnotherRosterThanItsCallIsRejected) {
   auto alice = StartNode(roster_, identities_[0], 0);
   peer::v1::Frame hello = Hello();
   const Digest other = Sha256("another roster");

@@ -171,8 +171,7 @@ inline Roster MakeRoster(const std::vector<Identity>& identities, uint32_t epoch
     node.key = identities[i]->public_key();
     nodes.push_back(node);
   }
-  RosterParameters parameters;
-  parameters.criteria = PaperCriteria();
+  RosterParameters parameters = NewRosterParameters();
   return Roster(epoch, nodes, parameters);
 }
 

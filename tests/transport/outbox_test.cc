@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "node/transport/pieces.h"
+
 namespace decentd {
 namespace {
 
@@ -73,23 +75,14 @@ TEST(Outbox, OtherKindsAreNotMergedAndKeepTheirPlace) {
 
 TEST(Outbox, MergedFramesStayBelowTheirBound) {
   Outbox outbox(16 << 20);
-  const std::string body(100 * 1024, 'x');
+  const std::string body(kPieceBytes / 3, 'x');
   for (int i = 0; i < 5; ++i) ASSERT_TRUE(outbox.Push(EncodeFrame(EnvelopesFrame(body))));
   size_t frames = 0, total = 0;
   while (!outbox.empty()) {
-    EXPECT_LE(outbox.Pop(frames).Length(), Outbox::kMergedBytes);
+    EXPECT_LE(outbox.Pop(frames).Length(), kPieceBytes);
     total += frames;
   }
   EXPECT_EQ(total, 5u);
-}
-
-TEST(Outbox, ALargeFrameLeavesAlone) {
-  Outbox outbox(16 << 20);
-  ASSERT_TRUE(outbox.Push(EncodeFrame(EnvelopesFrame(std::string(1 << 20, 'x')))));
-  ASSERT_TRUE(outbox.Push(EncodeFrame(EnvelopesFrame("a"))));
-  size_t frames = 0;
-  EXPECT_GT(outbox.Pop(frames).Length(), size_t{1} << 20);
-  EXPECT_EQ(frames, 1u);
 }
 
 TEST(Outbox, ABoundRefusesTheNewFrameAndKeepsTheOld) {

@@ -45,7 +45,6 @@ peer::v1::Piece PieceWith(size_t total, std::string data) {
 
 TEST(Pieces, VotesAndPingsOvertakeALargeFrameWithoutStoppingIt) {
   Outbox outbox(8 << 20);
-  outbox.UsePieces();
   ASSERT_TRUE(outbox.Push(EncodeFrame(Bulk(1 << 20))));
   EXPECT_TRUE(Next(outbox).has_piece());
   ASSERT_TRUE(outbox.Push(EncodeFrame(Bulk(1))));
@@ -61,7 +60,6 @@ TEST(Pieces, VotesAndPingsOvertakeALargeFrameWithoutStoppingIt) {
 
 TEST(Pieces, LargeFramesLeaveRoomForVotes) {
   Outbox outbox(1 << 20);
-  outbox.UsePieces();
   while (outbox.Push(EncodeFrame(Bulk(kPieceBytes)))) {
   }
   EXPECT_TRUE(outbox.Push(EncodeFrame(VoteOf(16'000))));
@@ -73,7 +71,6 @@ TEST(Pieces, LargeFramesLeaveRoomForVotes) {
 TEST(Pieces, RandomFramesArriveWholeAndRecordsKeepTheirOrder) {
   std::mt19937 random(1);
   Outbox outbox(64 << 20);
-  outbox.UsePieces();
   PieceAssembly assembly;
   std::vector<std::string> sent, received;
   size_t vote_bytes = 0;
@@ -100,7 +97,6 @@ TEST(Pieces, RandomFramesArriveWholeAndRecordsKeepTheirOrder) {
 
 TEST(Pieces, AQueryDoesNotOvertakeTheRequestOfItsDraft) {
   Outbox outbox(1 << 20);
-  outbox.UsePieces();
   Frame notice;
   notice.mutable_notice()->set_body("draft");
   EncodedFrame request = EncodeFrame(notice);

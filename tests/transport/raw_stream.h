@@ -15,6 +15,7 @@
 #include "decentd/peer/v1/peer.pb.h"
 #include "node/core/roster.h"
 #include "node/transport/link_options.h"
+#include "node/transport/stream.h"
 
 namespace decentd::testing {
 
@@ -34,6 +35,7 @@ inline std::vector<grpc::ByteBuffer> Greeting(const Roster& roster) {
   peer::v1::Frame hello, pong;
   hello.mutable_hello()->set_cluster_id(std::string(roster.cluster_id().View()));
   hello.mutable_hello()->set_protocol_version(kProtocolVersion);
+  for (const char* feature : kLinkFeatures) hello.mutable_hello()->add_features(feature);
   pong.mutable_pong()->set_id(1);
   return {BufferOf(hello.SerializeAsString()), BufferOf(pong.SerializeAsString())};
 }
@@ -82,6 +84,7 @@ class RawStream {
   void Begin(const Roster& roster, grpc_compression_algorithm compression) {
     context_.set_deadline(std::chrono::system_clock::now() + std::chrono::minutes(10));
     context_.set_compression_algorithm(compression);
+    context_.AddMetadata(kClusterMetadata, roster.cluster_id().Hex());
     using grpc::internal::RpcMethod;
     stream_.reset(
         grpc::internal::ClientReaderWriterFactory<grpc::ByteBuffer, grpc::ByteBuffer>::Create(

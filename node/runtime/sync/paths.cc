@@ -12,8 +12,8 @@ using LinkGraph = std::map<NodeIndex, NodeSet>;
 // Two members without a report may have a link, so the graph contains it.
 LinkGraph PossibleLinks(const Reachability& reachability, NodeIndex self, const NodeSet& members) {
   LinkGraph known{{self, reachability.linked()}};
-  for (const auto& [peer, report] : reachability.reports()) {
-    if (members.Has(peer)) (known[peer] = report.linked).Add(self);
+  for (const auto& [peer, links] : reachability.reports()) {
+    if (members.Has(peer)) (known[peer] = links).Add(self);
   }
   NodeSet unknown = members;
   for (const auto& [node, links] : known) unknown.Remove(node);
@@ -72,8 +72,8 @@ Paths FindPaths(const Reachability& reachability, NodeIndex self, int64_t now_ms
     if (!reachability.linked().Has(node)) {
       const std::optional<NodeIndex> relay = reachability.RelayOf(node, now_ms);
       if (!relay) return;
-      for (const auto& [peer, report] : reachability.reports()) {
-        if (report.linked.Has(node)) through.Add(peer);
+      for (const auto& [peer, links] : reachability.reports()) {
+        if (links.Has(node)) through.Add(peer);
       }
       if (through.Empty()) through.Add(*relay);
     }

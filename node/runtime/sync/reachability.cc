@@ -18,10 +18,9 @@ int64_t Reachability::PacedMs(const Roster& roster, int64_t ms) {
   return roster.Allows(Feature::kRareHeartbeats) ? StretchedMs(ms, roster.n()) : ms;
 }
 
-Reachability::Reachability(const Roster& roster, NodeIndex self, int64_t now_ms, bool gossips)
+Reachability::Reachability(const Roster& roster, NodeIndex self, int64_t now_ms)
     : roster_(roster),
       self_(self),
-      gossips_(gossips),
       window_ms_(PacedMs(roster, kWindowMs)),
       heard_ms_(roster.n(), kNever),
       unlinked_ms_(roster.n(), now_ms) {}
@@ -41,8 +40,8 @@ void Reachability::OnLinkDown(NodeIndex peer, int64_t now_ms) {
   heartbeat_ms_.reset();
 }
 
-void Reachability::OnReport(NodeIndex peer, const Report& report) {
-  if (linked_.Has(peer)) reports_[peer] = report;
+void Reachability::OnReport(NodeIndex peer, const NodeSet& links) {
+  if (linked_.Has(peer)) reports_[peer] = links;
 }
 
 bool Reachability::OnHeartbeat(NodeIndex from, const Verified<Heartbeat>& heartbeat,
@@ -57,7 +56,7 @@ bool Reachability::OnHeartbeat(NodeIndex from, const Verified<Heartbeat>& heartb
   it->second = *heartbeat;
   heard_ms_[author.value] = now_ms;
   fresh_[author] = heartbeat.envelope();
-  if (gossips_ && from != author && !linked_.Has(author)) relays_[author] = from;
+  if (from != author && !linked_.Has(author)) relays_[author] = from;
   return true;
 }
 
@@ -120,7 +119,7 @@ bool Reachability::TakeTick(int64_t now_ms) {
 }
 
 std::optional<uint64_t> Reachability::TakeHeartbeat(int64_t now_ms) {
-  const bool idle = gossips_ && now_ms >= busy_until_ms_;
+  const bool idle = now_ms >= busy_until_ms_;
   const int64_t busy_ms = kHeartbeatMs * (roster_.n() / kHeartbeatsPerSecond);
   const int64_t interval_ms = idle ? kIdleHeartbeatMs : std::min(busy_ms, kIdleHeartbeatMs);
   // In whole ticks, so that rounding cannot postpone a heartbeat to the next one.
@@ -135,7 +134,7 @@ std::map<NodeIndex, Reachability::Heartbeats> Reachability::TakeRelays() {
   for (const auto& [author, envelope] : fresh_) {
     linked_.ForEach([&, author = author, envelope = envelope](NodeIndex peer) {
       const auto report = reports_.find(peer);
-      const bool direct = report != reports_.end() && report->second.linked.Has(author);
+      const bool direct = report != reports_.end() && report->second.Has(author);
       if (peer != author && !direct) relays[peer].push_back(envelope);
     });
   }

@@ -25,18 +25,13 @@ class Reachability {
   // wave. The roster decides, because a peer with a shorter window would miss rare heartbeats.
   static int64_t PacedMs(const Roster& roster, int64_t ms);
 
-  // The report of a peer with its heartbeats.
-  struct Report {
-    NodeSet linked{};
-    bool forwards = false;
-  };
-
-  // The roster must outlive this object. `gossips`: as in Replica::Options.
-  Reachability(const Roster& roster, NodeIndex self, int64_t now_ms, bool gossips = true);
+  // The roster must outlive this object.
+  Reachability(const Roster& roster, NodeIndex self, int64_t now_ms);
 
   void OnLinkUp(NodeIndex peer, int64_t now_ms);
   void OnLinkDown(NodeIndex peer, int64_t now_ms);
-  void OnReport(NodeIndex peer, const Report& report);
+  // A peer reports its links with its heartbeats.
+  void OnReport(NodeIndex peer, const NodeSet& links);
   void OnOpenRound(int64_t now_ms) { busy_until_ms_ = now_ms + kIdleAfterMs; }
   // Returns true if the heartbeat is newer than the latest one of its author.
   bool OnHeartbeat(NodeIndex from, const Verified<Heartbeat>& heartbeat, int64_t now_ms);
@@ -61,8 +56,7 @@ class Reachability {
   int64_t next_tick_ms() const { return next_tick_ms_; }
   // The counter of the heartbeat that this node signs now, or nothing if it omits this one.
   std::optional<uint64_t> TakeHeartbeat(int64_t now_ms);
-  bool gossips() const { return gossips_; }
-  const std::map<NodeIndex, Report>& reports() const { return reports_; }  // of linked peers
+  const std::map<NodeIndex, NodeSet>& reports() const { return reports_; }  // of linked peers
   const NodeSet& linked() const { return linked_; }
   // The newest heartbeats of other nodes since the previous call, for each peer that has no link with
   // their authors. Peers report their links.
@@ -72,10 +66,9 @@ class Reachability {
  private:
   const Roster& roster_;
   const NodeIndex self_;
-  const bool gossips_;
   const int64_t window_ms_;
   NodeSet linked_;
-  std::map<NodeIndex, Report> reports_;
+  std::map<NodeIndex, NodeSet> reports_;
   std::map<NodeIndex, NodeIndex> relays_;  // by node without a link
   std::vector<int64_t> heard_ms_;     // by node; kNever without a sign of life
   std::vector<int64_t> unlinked_ms_;  // by node: since when it has no link
