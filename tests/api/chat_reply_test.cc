@@ -131,17 +131,17 @@ TEST_F(ChatReply, OneMemberCannotTurnAFailureIntoARefusal) {
 TEST_F(ChatReply, TheReportHasAllAttemptsAndTheUsageOnlyTheLastOne) {
   testing::BundleOptions options;
   options.abstaining_workers = {0};
+  options.usage[1] = {1, 1, 0, 1, 9, UINT64_MAX, 9};
+  options.usage[2] = options.usage[3] = {300, 30, 2'000'000, 1, 80, 200, 20};
   CheckedBundle bundle = Make(options);
   std::get<Abstain>(bundle.answers[0].second.payload).usage = {40, 2, 1'000'000, 1};
-  std::get<Answer>(bundle.answers[1].second.payload).usage = {1, 1, 0, 1, 9, UINT64_MAX, 9};
-  std::get<Answer>(bundle.answers[3].second.payload).usage = {300, 30, 2'000'000, 1, 80, 200, 20};
   const Json json = Reply(bundle);
   EXPECT_EQ(json["usage"]["total_tokens"], 110);
   EXPECT_EQ(json["usage"]["prompt_tokens_details"]["cached_tokens"], 80);
-  EXPECT_EQ(json["decent"]["usage"]["total_tokens"], 42 + 2 + 330);
-  EXPECT_EQ(json["decent"]["discarded_tokens"], 42 + 220);
-  EXPECT_EQ(json["decent"]["cached_tokens"], 80);
-  EXPECT_EQ(json["decent"]["cost_usd"], 3.0);
+  EXPECT_EQ(json["decent"]["usage"]["total_tokens"], 42 + 2 + 2 * 330);
+  EXPECT_EQ(json["decent"]["discarded_tokens"], 42 + 2 * 220);
+  EXPECT_EQ(json["decent"]["cached_tokens"], 2 * 80);
+  EXPECT_EQ(json["decent"]["cost_usd"], 5.0);
 }
 
 // Some clients end a line at U+2028.
@@ -154,7 +154,7 @@ TEST_F(ChatReply, StreamsAreAscii) {
 }
 
 // Agents use it to learn how full the context is.
-TEST_F(ChatReply, UsageIsThatOfTheWinner) {
+TEST_F(ChatReply, UsageIsThatOfOneMember) {
   testing::BundleOptions options;
   for (int node = 0; node < 4; ++node) options.usage[node] = {20, 5, std::nullopt, std::nullopt};
   const CheckedBundle bundle = Make(std::move(options));

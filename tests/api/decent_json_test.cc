@@ -104,7 +104,7 @@ TEST_F(Decent, ATieIsReportedAsOne) {
   options.equal_scores = true;
   const Ordered json = Of(std::move(options));
   EXPECT_EQ(json["tie"], 4);
-  EXPECT_EQ(json["contested"], true);
+  EXPECT_EQ(json["contested"], false) << "the same lot wins without any one sheet";
 }
 
 TEST_F(Decent, AnAgreedFailureHasNoWinnerAndNoSheets) {

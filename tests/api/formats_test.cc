@@ -78,7 +78,7 @@ class Formats : public ::testing::TestWithParam<std::string> {
     return CheckWith(Verifier(roster, Ed25519Scheme()))(*envelope).status();
   }
 
-  const testing::TestCluster old_{4};
+  const testing::TestCluster old_{4, 1, testing::Version1};
   const Roster new_{1, old_.roster().nodes(), [] {
                       auto parameters = NewRosterParameters();
                       parameters.version = kNewestRosterVersion;

@@ -122,9 +122,19 @@ TEST_F(RoundReportTest, TheClientsRequirementsWithholdALoneCall) {
   options.lowest_score = 15'000;
   CheckedBundle proof = Round(options);
   proof.query.offer.tools = {{"pay", "", ""}};
+  AgreedSets sets{proof.round};
   for (auto& [author, propose] : proof.answers) {
-    std::get<Answer>(propose.payload).tool_calls = {{"", "pay", Dump({{"to", author.value}})}};
+    auto& answer = std::get<Answer>(propose.payload);
+    answer.tool_calls = {{"", "pay", Dump({{"to", author.value}})}};
+    sets.answers.push_back({author, Sha256(answer.text), &answer});
   }
+  for (const auto& [judge, propose] : proof.sheets) {
+    sets.sheets.push_back({judge, {}, &std::get<Sheet>(propose.payload)});
+  }
+  const Conclusion conclusion = Conclude(proof.roster, proof.query, sets);
+  proof.input = conclusion.input;
+  proof.aggregate = conclusion.aggregate;
+  proof.reply = conclusion.reply;
   EXPECT_EQ(RoundReport(proof).delivery.ending, Delivery::Ending::kToolCalls);
 
   ToolOffer required = proof.query.offer;

@@ -57,8 +57,7 @@ class InquiryTest : public ::testing::Test {
   }
   const Roster& roster() const { return cluster_.roster(); }
 
-  const testing::TestCluster cluster_{
-      4, 1, [](auto& /*nodes*/, RosterParameters& p) { p = NewRosterParameters(); }};
+  const testing::TestCluster cluster_{4};
 };
 
 void AddPicture(InquiryRequest& request) {

@@ -21,9 +21,14 @@ inline std::unique_ptr<Signer> TestSigner(uint8_t seed, uint8_t index) {
   return SignerFromSeed(bytes);
 }
 
+// An `adjust` for tests of the first roster version, whose stored rounds must stay readable.
+inline void Version1(std::vector<RosterNode>& /*nodes*/, RosterParameters& parameters) {
+  parameters = {};
+}
+
 class TestCluster {
  public:
-  // `adjust` can change the nodes and the parameters of the roster.
+  // `adjust` can change the nodes, and the parameters, which begin as those of a new council.
   template <class Adjust>
   TestCluster(int n, uint8_t seed, Adjust adjust)
       : roster_(Make(n, seed, &signers_, adjust)), client_(TestSigner(seed, 255)) {}
@@ -71,8 +76,7 @@ class TestCluster {
   static Roster Make(int n, uint8_t seed, std::vector<std::unique_ptr<Signer>>* signers,
                      Adjust adjust) {
     std::vector<RosterNode> nodes;
-    RosterParameters parameters;
-    parameters.criteria = PaperCriteria();
+    RosterParameters parameters = NewRosterParameters();
     for (int i = 0; i < n; ++i) {
       signers->push_back(TestSigner(seed, static_cast<uint8_t>(i)));
       RosterNode node;

@@ -120,7 +120,7 @@ TEST_F(AdmissionTest, QueriesOfOnePeerAreBoundedByTheirBytes) {
   }
   size_t held = 0;
   for (const RoundId& round : rounds) held += admission_.HasQuery(round) ? bytes : 0;
-  EXPECT_LE(held, limits::kMaxUnjoinedBytes / 4);
+  EXPECT_LE(held, limits::kMaxQueryBytes);
   EXPECT_GE(held, bytes);
   EXPECT_TRUE(admission_.HasQuery(rounds.back())) << "the newest stays";
   EXPECT_TRUE(admission_.HasQuery(round_)) << "and what another peer sent";

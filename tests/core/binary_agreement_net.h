@@ -35,8 +35,7 @@ Roster PlainRoster(int n, Adjust adjust) {
     nodes[i].name = "node-" + std::to_string(i);
     nodes[i].key.bytes = Sha256(nodes[i].name).bytes;
   }
-  RosterParameters parameters;
-  parameters.criteria = PaperCriteria();
+  RosterParameters parameters = NewRosterParameters();
   adjust(nodes, parameters);
   return Roster(1, std::move(nodes), std::move(parameters));
 }

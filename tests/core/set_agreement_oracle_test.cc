@@ -33,7 +33,7 @@ class Council {
       node.key = signers_.back()->public_key();
       nodes.push_back(std::move(node));
     }
-    roster_ = std::make_unique<Roster>(1, std::move(nodes), RosterParameters{});
+    roster_ = std::make_unique<Roster>(1, std::move(nodes), NewRosterParameters());
     verifier_ = std::make_unique<Verifier>(*roster_, sim::StandInScheme());
   }
   const Roster& roster() const { return *roster_; }

@@ -44,8 +44,7 @@ class SeatsFixture : public ::testing::Test {
     node.name = "alice";
     node.key = identity_->public_key();
     node.addresses = {address};
-    RosterParameters parameters;
-    parameters.criteria = PaperCriteria();
+    RosterParameters parameters = NewRosterParameters();
     parameters.longest_lifetime_ms = longest_lifetime_ms;
     return Roster(epoch, {node}, parameters);
   }

@@ -80,8 +80,7 @@ TEST_F(SeatsTest, RejectsRostersThatCannotBeAdopted) {
     RosterNode node;
     node.name = "mallory";
     node.key = NewEd25519Signer()->public_key();
-    RosterParameters parameters;
-    parameters.criteria = PaperCriteria();
+    RosterParameters parameters = NewRosterParameters();
     return Roster(3, {node}, parameters);
   }();
   EXPECT_THAT(error(strangers), HasSubstr("decentctl card"));

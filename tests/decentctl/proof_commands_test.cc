@@ -54,7 +54,7 @@ TEST_F(ProofCommandsTest, VerifyNeedsAProofOrAFileForThePage) {
   EXPECT_EQ(Offline({"verify", "--page", Path("verify.html")}), ExitCode::kError) << "exists";
 }
 
-TEST_F(ProofCommandsTest, ReportsATieAsContested) {
+TEST_F(ProofCommandsTest, ReportsATie) {
   const auto verify = [&] {
     EXPECT_EQ(Offline({"verify", Path("round.bundle"), "--json"}), ExitCode::kNotAuthenticated);
     return nlohmann::json::parse(out);
@@ -65,7 +65,7 @@ TEST_F(ProofCommandsTest, ReportsATieAsContested) {
   options.equal_scores = true;
   Write(EncodeBundle(testing::BundleMaker(cluster, std::move(options)).Make()));
   EXPECT_EQ(verify()["tie"], 4);
-  EXPECT_EQ(verify()["contested"], true);
+  EXPECT_EQ(verify()["contested"], false) << "the same lot wins without any one sheet";
   EXPECT_EQ(Offline({"verify", Path("round.bundle")}), ExitCode::kNotAuthenticated);
   EXPECT_THAT(out, HasSubstr("4 answers tied"));
 }
@@ -122,11 +122,11 @@ TEST_F(ProofCommandsTest, ReplayShowsBothRankings) {
                      Path("roster.yaml")}),
             ExitCode::kOk)
       << err;
-  EXPECT_THAT(out, AllOf(HasSubstr("duels"), HasSubstr("median_of_totals"), HasSubstr("node-3")));
+  EXPECT_THAT(out, AllOf(HasSubstr("members_first"), HasSubstr("median_of_totals"), HasSubstr("node-3")));
   EXPECT_EQ(Offline({"replay", Path("round.bundle"), "--rule", "krum", "--json"}),
             ExitCode::kNotAuthenticated);
   const auto json = nlohmann::json::parse(out);
-  EXPECT_EQ(json["rule"], "duels");
+  EXPECT_EQ(json["rule"], "members_first");
   EXPECT_EQ(json["replayed_rule"], "krum");
   EXPECT_EQ(json["replayed_winner"], "node-3");
   EXPECT_EQ(json["answers"].size(), 4u);

@@ -7,12 +7,10 @@
 namespace decentd::fuzz {
 namespace {
 
-const testing::TestCluster& Council(bool version3) {
-  static const testing::TestCluster old(4);
-  static const testing::TestCluster present(4, 1, [](auto&, RosterParameters& parameters) {
-    parameters = NewRosterParameters(Rule::kGuardedDuels);
-  });
-  return version3 ? present : old;
+const testing::TestCluster& Council(bool newest) {
+  static const testing::TestCluster old(4, 1, testing::Version1);
+  static const testing::TestCluster present(4);
+  return newest ? present : old;
 }
 
 // A faulty node can sign any bytes, so the checks behind the signatures must be reached.
@@ -37,8 +35,8 @@ void ReadBody(std::string_view body) {
   CheckRoundTrip(body, DecodeSponsor);
   CheckRoundTrip(body, DecodeDecision);
   CheckRoundTrip(body, DecodeHeartbeat);
-  for (const bool version3 : {false, true}) {
-    const Roster& roster = Council(version3).roster();
+  for (const bool newest : {false, true}) {
+    const Roster& roster = Council(newest).roster();
     CheckRoundTrip(body, [&](auto bytes) { return DecodePropose(roster, bytes); });
     CheckRoundTrip(body, [&](auto bytes) { return DecodeVotes(roster, bytes); });
   }
@@ -63,8 +61,8 @@ std::vector<Bundle> SampleBundles() {
   rounds[3].usage = {{0, {1, 2, 3, 4}}};
   std::vector<Bundle> bundles;
   for (const auto& round : rounds) {
-    for (const bool version3 : {false, true}) {
-      bundles.push_back(testing::BundleMaker(Council(version3), round).Make());
+    for (const bool newest : {false, true}) {
+      bundles.push_back(testing::BundleMaker(Council(newest), round).Make());
     }
   }
   return bundles;

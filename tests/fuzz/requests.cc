@@ -10,9 +10,8 @@ namespace {
 
 // Peers must accept each conversation that a reader accepts.
 void ReadClientRequest(std::string_view body) {
-  static const testing::TestCluster old(4);
-  static const Roster present(1, old.roster().nodes(), NewRosterParameters());
-  const Roster& roster = body.size() % 4 == 0 ? old.roster() : present;
+  static const testing::TestCluster cluster(4);
+  const Roster& roster = cluster.roster();
   const std::string_view path = TakeLine(body);
   for (const ClientFormat& format : ClientFormats()) {
     if (format.path != path) continue;

@@ -129,7 +129,7 @@ TEST(InputLimits, LevelsOfParts) {
 }
 
 TEST(InputLimits, PartsInAFrame) {
-  const SignedCluster cluster(4, [](auto& /*nodes*/, auto& rules) { rules.version = 3; });
+  const SignedCluster cluster(4);
   const MemStore store;
   FrameReader reader(cluster.verifier, store);
   peer::v1::Frame frame;

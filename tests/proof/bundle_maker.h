@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <memory>
@@ -13,6 +14,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/core/aggregate.h"
+#include "node/core/conclusion.h"
 #include "node/core/verdict.h"
 #include "node/proof/bundle.h"
 #include "tests/codec/test_cluster.h"
@@ -121,39 +123,18 @@ class BundleMaker {
 
   // The verdict for these slots.
   Verdict VerdictOf(const std::vector<BundleSlot>& slots) const {
-    SlotSet answers, sheets;
-    AggregateInput input;
+    AgreedSets sets{round_};
+    std::deque<Propose> proposals;  // the sets point into them
     for (const BundleSlot& s : slots) {
       const Digest digest = Sha256(s.proposal->body);
-      const Propose propose = *DecodePropose(roster_, s.proposal->body);
-      const bool is_answer = s.slot.phase == Phase::kAnswer;
-      (is_answer ? answers : sheets).emplace_back(s.slot.author, digest);
-      if (!propose.usable()) continue;
-      if (is_answer) {
-        const std::string& text = std::get<Answer>(propose.payload).text;
-        input.answers.push_back({s.slot.author, digest, Sha256(text)});
+      const Payload& payload = proposals.emplace_back(*DecodePropose(roster_, s.proposal->body)).payload;
+      if (s.slot.phase == Phase::kAnswer) {
+        sets.answers.push_back({s.slot.author, digest, std::get_if<Answer>(&payload)});
       } else {
-        input.sheets.push_back({s.slot.author, std::get<Sheet>(propose.payload).entries});
+        sets.sheets.push_back({s.slot.author, digest, std::get_if<Sheet>(&payload)});
       }
     }
-    Verdict verdict;
-    verdict.answers = DigestOfSet(answers);
-    verdict.sheets = input.sheets_digest = DigestOfSet(sheets);
-    verdict.answer_count = static_cast<uint16_t>(input.answers.size());
-    verdict.sheet_count = static_cast<uint16_t>(input.sheets.size());
-    verdict.workers = static_cast<uint16_t>(roster_.panel_size(Phase::kAnswer));
-    verdict.evaluators = static_cast<uint16_t>(roster_.panel_size(Phase::kSheet));
-    verdict.rule = roster_.parameters().rule;
-    if (verdict.answer_count < roster_.minimum(Phase::kAnswer)) {
-      verdict.outcome = Outcome::kTooFewAnswers;
-    } else if (verdict.sheet_count < roster_.minimum(Phase::kSheet)) {
-      verdict.outcome = Outcome::kTooFewSheets;
-    } else {
-      const AggregateResult result = Aggregate(roster_, verdict.rule, input);
-      verdict.winner = input.answers[result.ranking.front()].digest;
-      verdict.result = result.digest;
-    }
-    return verdict;
+    return Conclude(roster_, *DecodeQuery(query_->body), sets).verdict;
   }
 
   // The slots of both phases with their certificates.

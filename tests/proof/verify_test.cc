@@ -375,8 +375,10 @@ TEST_F(VerifyTest, RoundWithTooFewAnswersHasNoSheets) {
        Share(cluster_.Sign(0, Propose{maker.round(), Phase::kSheet, Abstain{}})),
        {}}};
   maker.Certify(1, sheet);
+  Verdict verdict = maker.VerdictOf(bundle_.slots);
+  verdict.sheets = DigestOfSet({{NodeIndex{0}, Sha256(sheet[0].proposal->body)}});
   bundle_.slots.push_back(sheet[0]);
-  maker.SignDecisions(&bundle_);
+  for (auto& one : bundle_.decisions) one = maker.Decide(static_cast<int>(one->author), verdict);
   EXPECT_EQ(FailedCheck(bundle_), "verdict");
 }
 

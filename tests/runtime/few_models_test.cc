@@ -57,7 +57,7 @@ class ThreeModels : public ::testing::Test {
   }
 
   static void Parameters(RosterParameters& p) {
-    p = NewRosterParameters(Rule::kGuardedDuels);
+    p.rule = Rule::kGuardedDuels;
     p.majority = true;
     p.sheet.soft_ms = 40'000;
   }
@@ -212,10 +212,7 @@ class Waits : public ::testing::TestWithParam<int> {
   }
   Model& last() { return models_[static_cast<size_t>(GetParam()) - 1]; }
 
-  static void Parameters(RosterParameters& p) {
-    p = NewRosterParameters(Rule::kMembersFirst);
-    p.majority = GetParam() == 3;
-  }
+  static void Parameters(RosterParameters& p) { p.majority = GetParam() == 3; }
 
   World world_{{.adjust = Parameters, .witness = GetParam() == 3}};
   Query query_ = world_.cluster().MakeQuery("Pay the bill.");

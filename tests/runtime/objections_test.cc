@@ -23,10 +23,7 @@ struct TimedMember {
 // The default patience is 30 s.
 ReportedConfidence AgreeingRound(const std::vector<TimedMember>& members) {
   const bool three = members.size() == 3;
-  const auto parameters = [three](RosterParameters& p) {
-    p = NewRosterParameters(Rule::kMembersFirst);
-    p.majority = three;
-  };
+  const auto parameters = [three](RosterParameters& p) { p.majority = three; };
   World world({.adjust = parameters, .witness = three});
   world.answer = [&](size_t node, const AnswerRequest&) -> std::optional<Payload> {
     world.model_ms = members[node].answer_ms;

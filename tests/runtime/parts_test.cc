@@ -135,8 +135,7 @@ class LongConversation : public ::testing::Test {
   size_t PartBytes(int node) { return StoredBytes(*world_.node(node).store, keys::kPart); }
 
   size_t sent_ = 0;
-  World world_{{.adjust = [](RosterParameters& p) { p.version = 3; },
-                .configure = [](int, Replica::Options& o) { o.retention.bytes = 300'000; }}};
+  World world_{{.configure = [](int, Replica::Options& o) { o.retention.bytes = 300'000; }}};
 };
 
 TEST_F(LongConversation, AStepCostsOnlyItsNewPartsAlsoAtANodeThatMissedIt) {

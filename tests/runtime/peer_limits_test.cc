@@ -14,15 +14,26 @@ namespace decentd::testing {
 namespace {
 
 constexpr size_t kMebibyte = 1U << 20U;
+constexpr size_t kLargeBytes = 500'000;
 
 class PeerLimits : public LoneReplica {
  protected:
-  // Queries of this roster are stored whole, so each one is new to the disk.
   Verified<Query> Large(int number, int64_t lifetime_ms = 600'000) const {
-    return signed_.MakeQuery(number, Time().unix_ms + lifetime_ms, 500'000);
+    return signed_.MakeQuery(number, Time().unix_ms + lifetime_ms, kLargeBytes);
   }
-  RoundId SponsorLarge(int number, int sponsor) {
-    const Verified<Query> query = Large(number);
+  // Its parts are new to the disk.
+  Verified<Query> Unique(int number) const {
+    const std::string mark = std::to_string(number) + std::string(100, ' ');
+    std::string text;
+    while (text.size() < kLargeBytes) text += std::to_string(text.size()) + ":" + mark;
+    Query query = signed_.cluster.MakeQuery(text);
+    query.expiry_unix_ms = Time().unix_ms + 600'000;
+    const Envelope envelope =
+        SignQuery(signed_.cluster.client(), signed_.roster().cluster_id(), query);
+    return std::get<Verified<Query>>(std::get<AnyVerified>(signed_.verifier.Verify(envelope)));
+  }
+  RoundId SponsorLarge(int number, int sponsor) { return SponsorQuery(Large(number), sponsor); }
+  RoundId SponsorQuery(const Verified<Query>& query, int sponsor) {
     const RoundId id{query.body_digest()};
     Step({From(sponsor, query), From(sponsor, signed_.Say(sponsor, Sponsor{id}))});
     return id;
@@ -106,23 +117,34 @@ TEST_F(PeerLimits, AWaitingQuestionIsRejectedIfTheNodeLeavesItsRoster) {
 }
 
 TEST_F(PeerLimits, TheQuestionsOfASponsorFillTheDiskAtALimitedRate) {
-  constexpr int kAtOnce = 537;  // such queries until 256 MiB are used up
-  for (int i = 0; i < kAtOnce; ++i) {
-    ASSERT_TRUE(IsOpen(SponsorLarge(i, 1))) << i;
+  constexpr int kAtOnce = 256 * kMebibyte / kLargeBytes;
+  int count = 0;
+  RoundId waiting;
+  while (IsOpen(waiting = SponsorQuery(Unique(count), 1))) {
+    ASSERT_LE(count++, kAtOnce);
     EndAllRounds();
   }
-  const RoundId waiting = SponsorLarge(kAtOnce, 1);
-  EXPECT_FALSE(IsOpen(waiting));
+  EXPECT_GT(count, kAtOnce * 9 / 10);
   EXPECT_TRUE(IsOpen(Sponsored(600, 1))) << "a small one";
-  EXPECT_TRUE(IsOpen(SponsorLarge(601, 2))) << "of another sponsor";
-  now_ms_ += 1'000;
-  Step({});
-  EXPECT_TRUE(IsOpen(waiting));
-  EXPECT_FALSE(IsOpen(SponsorLarge(602, 1)));
+  EXPECT_TRUE(IsOpen(SponsorQuery(Unique(601), 2))) << "of another sponsor";
+  for (int waited_ms = 0; !IsOpen(waiting); waited_ms += 100) {
+    ASSERT_LT(waited_ms, 2'000);
+    now_ms_ += 100;
+    Step({});
+  }
+  EXPECT_FALSE(IsOpen(SponsorQuery(Unique(602), 1)));
 }
 
 TEST_F(PeerLimits, RepliesAboutOpenRoundsHaveAnAllowance) {
-  const peer::v1::Want want = exchange::WantQuery(SponsorLarge(1, 1))->want();
+  const RoundId round = Sponsored(1, 1);
+  const auto answer = signed_.Answered(3, round, std::string(250'000, 'a'));
+  Step({From(3, answer)});
+  peer::v1::Want want;
+  want.set_round_id(std::string(round.digest.View()));
+  peer::v1::SlotWanted& slot = *want.add_slots();
+  slot.set_author(3);
+  slot.set_digest(std::string(answer.body_digest().View()));
+  slot.set_payload(true);
   const size_t sent = BytesSentTo(1, std::vector<Input>(100, input::Want{At(1), want}));
   EXPECT_NEAR(static_cast<double>(sent), 16 * kMebibyte, kMebibyte);
   EXPECT_EQ(BytesSentTo(1, {input::Want{At(1), want}}), 0U);
@@ -189,7 +211,7 @@ struct Nobody final : Links, Models {
 };
 
 TEST(Assembly, RepeatedOffersOfAStoredQuestionHaveAnAllowance) {
-  const SignedCluster cluster(4, [](auto& /*nodes*/, auto& roster) { roster.version = 3; });
+  const SignedCluster cluster(4);
   const int64_t expiry = Driver::Clock().unix_ms + 600'000;
   const Verified<Query> query = cluster.MakeQuery(0, expiry, 15 * kMebibyte);
   const RoundId id{query.body_digest()};

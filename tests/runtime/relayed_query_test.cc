@@ -10,9 +10,6 @@ class RelayedQuery : public LoneReplica {
  protected:
   static constexpr int kSponsor = 1, kRelay = 2;
 
-  RelayedQuery()
-      : LoneReplica(4, [](auto&, RosterParameters& p) { p.version = kNewestRosterVersion; }) {}
-
   // A query for the first members, with its Sponsor, as a peer sends them.
   std::vector<Input> SentBy(int peer, int members = 1) const {
     Query query = *query_;

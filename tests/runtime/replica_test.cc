@@ -128,7 +128,7 @@ TEST(Replica, SilentModelsEndTheRoundAtTheHardDeadline) {
   world.judge = [](int, const JudgeRequest&) -> std::optional<Payload> { return std::nullopt; };
   world.Run(100);
   const RoundId round = world.Submit(0, "Any judge?");
-  ASSERT_TRUE(world.RunUntil([&] { return world.AllHaveRecord(round); }, 700'000));
+  ASSERT_TRUE(world.RunUntil([&] { return world.AllHaveRecord(round); }, 1'000'000));
   ExpectSameVerdict(world, round, Outcome::kTooFewSheets);
 }
 

@@ -6,10 +6,6 @@ namespace {
 
 class StalledRounds : public LoneReplica {
  protected:
-  StalledRounds()
-      : LoneReplica(
-            4, [](auto&, RosterParameters& roster) { roster.version = kNewestRosterVersion; }) {}
-
   int FillBudget() {
     int accepted = 0;
     while (Submit(++number_).ok()) ++accepted;
@@ -81,7 +77,6 @@ class StalledWorkers : public LoneReplica {
   StalledWorkers() : LoneReplica(10, SeparateRoles) {}
 
   static void SeparateRoles(std::vector<RosterNode>& nodes, RosterParameters& parameters) {
-    parameters = NewRosterParameters();
     parameters.majority = true;
     for (size_t i = 0; i < nodes.size(); ++i) {
       nodes[i].worker = i >= 1 && i <= 3;

@@ -50,7 +50,7 @@ class ThinkingTest : public ::testing::Test {
   static constexpr Times kHard{3'000, 3'000, 3'000, 15'000};
   static constexpr Times kSilent{3'000, 3'000, 3'000, kNever};
 
-  World world_{{.adjust = [](RosterParameters& p) { p = NewRosterParameters(); }}};
+  World world_{{.n = 4}};
   Times times_{};
   bool judges_agree_ = false;  // otherwise, the last sheet can change the winner
 };
