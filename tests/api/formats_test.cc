@@ -73,17 +73,13 @@ class Formats : public ::testing::TestWithParam<std::string> {
   absl::Status Accepted(const Roster& roster, const Conversation& conversation) const {
     const auto envelope =
         SignNewQuery({QueryOf(conversation), Transcript::OfRequest(conversation.messages)},
-                     old_.client(), roster.cluster_id(), std::chrono::minutes(1), nullptr);
+                     cluster_.client(), roster.cluster_id(), std::chrono::minutes(1), nullptr);
     if (!envelope.ok()) return envelope.status();
     return CheckWith(Verifier(roster, Ed25519Scheme()))(*envelope).status();
   }
 
-  const testing::TestCluster old_{4, 1, testing::Version1};
-  const Roster new_{1, old_.roster().nodes(), [] {
-                      auto parameters = NewRosterParameters();
-                      parameters.version = kNewestRosterVersion;
-                      return parameters;
-                    }()};
+  const testing::TestCluster cluster_{4};
+  const Roster& roster_ = cluster_.roster();
 };
 
 TEST_P(Formats, ReadTheSameConversation) {
@@ -95,15 +91,8 @@ TEST_P(Formats, ReadTheSameConversation) {
       .offer = {{{"look", "", R"({"type":"object"})"}}, ToolUse::kRequired}};
   expected.sampling.max_tokens = 9;
   expected.sampling.reasoning_effort = "low";
-  EXPECT_EQ(EncodeBody(QueryOf(Example(new_))), EncodeBody(QueryOf(expected)));
-  EXPECT_THAT(Example(new_).ignored, ::testing::IsEmpty());
-}
-
-TEST_P(Formats, AnOlderRosterIgnoresHintsAndEarlierPictures) {
-  const ChatRequest request = Example(old_.roster());
-  EXPECT_EQ(Accepted(old_.roster(), request), absl::OkStatus());
-  EXPECT_THAT(request.ignored,
-              ::testing::ElementsAre(HasSubstr("effort"), HasSubstr("cache"), HasSubstr("image")));
+  EXPECT_EQ(EncodeBody(QueryOf(Example(roster_))), EncodeBody(QueryOf(expected)));
+  EXPECT_THAT(Example(roster_).ignored, ::testing::IsEmpty());
 }
 
 TEST_P(Formats, AChangedRequestIsRejectedOrAValidQuery) {
@@ -119,11 +108,11 @@ TEST_P(Formats, AChangedRequestIsRejectedOrAValidQuery) {
       place = &*std::next(place->begin(), static_cast<int>(random() % place->size()));
     } while (place->is_structured() && random() % 4 != 0);
     *place = values[random() % values.size()];
-    const auto read = Read(new_, body);
+    const auto read = Read(roster_, body);
     if (const auto* error = std::get_if<ApiError>(&read)) {
       ASSERT_NE(error->param, "") << body;
     } else {
-      ASSERT_EQ(Accepted(new_, std::get<ChatRequest>(read)), absl::OkStatus()) << body;
+      ASSERT_EQ(Accepted(roster_, std::get<ChatRequest>(read)), absl::OkStatus()) << body;
       ++accepted;
     }
   }
@@ -131,7 +120,7 @@ TEST_P(Formats, AChangedRequestIsRejectedOrAValidQuery) {
 }
 
 TEST_P(Formats, AStreamHasEventsWhileItWaitsAndNeverRepeatsANumber) {
-  const auto stream = Example(new_).stream;
+  const auto stream = Example(roster_).stream;
   std::string events = stream->Accepted({});
   for (int i = 0; i < 2; ++i) {
     const std::string waiting = stream->Waiting();
@@ -150,9 +139,9 @@ TEST_P(Formats, AStreamHasEventsWhileItWaitsAndNeverRepeatsANumber) {
 TEST_P(Formats, ProgressWithoutAStreamIsReportedAsIgnored) {
   Json body = kBodies[GetParam()];
   body["progress"] = true;
-  EXPECT_THAT(std::get<ChatRequest>(Read(new_, body)).ignored, ::testing::IsEmpty());
+  EXPECT_THAT(std::get<ChatRequest>(Read(roster_, body)).ignored, ::testing::IsEmpty());
   body["stream"] = false;
-  EXPECT_THAT(std::get<ChatRequest>(Read(new_, body)).ignored, ::testing::ElementsAre("progress"));
+  EXPECT_THAT(std::get<ChatRequest>(Read(roster_, body)).ignored, ::testing::ElementsAre("progress"));
 }
 
 TEST_P(Formats, ErrorsOfLengthHaveTheWordsThatAgentsLookFor) {
@@ -169,14 +158,11 @@ TEST_P(Formats, ErrorsOfLengthHaveTheWordsThatAgentsLookFor) {
   EXPECT_THAT(VendorOf(request).error({.code = "context_length_exceeded"}).dump(), has_words);
 }
 
-TEST_P(Formats, AStrictToolNeedsItsRoster) {
+TEST_P(Formats, AToolCanBeStrict) {
   Json body = kBodies[GetParam()];
   Json& tool = body["tools"][0];
   (tool.contains("function") ? tool["function"] : tool)["strict"] = true;
-  EXPECT_TRUE(std::get<ChatRequest>(Read(new_, body)).offer.tools[0].strict);
-  const auto old = std::get<ChatRequest>(Read(old_.roster(), body));
-  EXPECT_FALSE(old.offer.tools[0].strict);
-  EXPECT_THAT(old.ignored, ::testing::Contains(HasSubstr("strict")));
+  EXPECT_TRUE(std::get<ChatRequest>(Read(roster_, body)).offer.tools[0].strict);
 }
 
 // The types are those of the packages openai and anthropic, and of Google, xAI and OpenRouter.
@@ -204,7 +190,7 @@ TEST_P(Formats, ARequestWhoseToolsAreAllIgnoredIsRejected) {
     Json body = kBodies[GetParam()];
     const Json function = std::exchange(body["tools"][0], {{"type", type}, {"name", "a"}});
     const auto rejected_param = [&] {
-      const auto read = Read(new_, body);
+      const auto read = Read(roster_, body);
       const auto* error = std::get_if<ApiError>(&read);
       return error == nullptr ? "" : error->code + " " + error->param;
     };
@@ -222,9 +208,9 @@ TEST_F(Formats, ACompactionAndACountNeedNoTool) {
   const char* body = R"({"model": "decent", "input": "Hi", "tools": [{"type": "web_search"}],
                          "messages": [{"role": "user", "content": "Hi"}]})";
   EXPECT_TRUE(
-      std::holds_alternative<ChatRequest>(ReadRequest(CompactionFormat().read, body, {new_})));
+      std::holds_alternative<ChatRequest>(ReadRequest(CompactionFormat().read, body, {roster_})));
   EXPECT_TRUE(std::holds_alternative<ChatRequest>(
-      ReadRequest(MessagesFormat().read, body, {.roster = new_, .only_counts = true})));
+      ReadRequest(MessagesFormat().read, body, {.roster = roster_, .only_counts = true})));
 }
 
 TEST_P(Formats, ABoundThatIsNoNumberIsRejectedExceptInATool) {
@@ -234,7 +220,7 @@ TEST_P(Formats, ABoundThatIsNoNumberIsRejectedExceptInATool) {
     const Json format = {{"type", "json_schema"}, {"name", "a"}, {"schema", schema}};
     body["response_format"] = {{"type", "json_schema"}, {"json_schema", format}};
     body["text"]["format"] = body["output_config"]["format"] = format;
-    const auto read = Read(new_, body);
+    const auto read = Read(roster_, body);
     return std::holds_alternative<ApiError>(read) ? std::get<ApiError>(read).code : "";
   };
   EXPECT_EQ(code_with("5"), "invalid_value");
@@ -249,7 +235,7 @@ TEST_F(Formats, ARequiredCallOfAProvidersToolFromAnItemIsRejected) {
     "model": "decent", "tool_choice": "required", "input": [
       {"type": "additional_tools", "role": "developer", "tools": [{"type": "web_search"}]},
       {"role": "user", "content": "Hi"}]})",
-                                {new_});
+                                {roster_});
   const auto* error = std::get_if<ApiError>(&read);
   ASSERT_NE(error, nullptr);
   EXPECT_EQ(error->code, "unsupported_parameter");
@@ -263,7 +249,7 @@ TEST_F(Formats, AnAnswerKeepsAKnownPhase) {
       {"role": "assistant", "content": "4", "phase": "partial_answer"},
       {"role": "assistant", "content": "42", "phase": "final_answer"},
       {"role": "user", "content": "Why?", "phase": "commentary"}]})",
-                                                         {new_}));
+                                                         {roster_}));
   std::vector<std::string> phases;
   for (const ChatMessage& message : request.text()) phases.push_back(message.phase);
   EXPECT_THAT(phases, ::testing::ElementsAre("", "commentary", "", "final_answer", ""));
@@ -287,7 +273,7 @@ TEST_F(Formats, AnySequenceOfItemsIsRejectedOrAValidQuery) {
   for (int i = 0; i < 400; ++i) {
     Json body = {{"model", "decent"}, {"input", Json::array()}};
     while (random() % 5 != 0) body["input"].push_back(items[random() % items.size()]);
-    const Roster& roster = i % 2 == 0 ? new_ : old_.roster();
+    const Roster& roster = cluster_.roster();
     const ClientFormat format = i % 3 == 0 ? CompactionFormat() : ResponsesFormat();
     const auto read =
         ReadRequest(format.read, body.dump(),
@@ -300,7 +286,7 @@ TEST_F(Formats, AnySequenceOfItemsIsRejectedOrAValidQuery) {
   EXPECT_GT(accepted, 100);
 }
 
-TEST_F(Formats, OddRequestsOfTheEarlierReleaseAreAccepted) {
+TEST_F(Formats, OddRequestsAreAccepted) {
   Json bodies = Json::parse(R"([
     {"input": [{"role": "user", "content": "Hi"}, {"type": "function_call", "name": "f"},
                {"role": "assistant", "content": "Cancelled."}]},
@@ -317,9 +303,9 @@ TEST_F(Formats, OddRequestsOfTheEarlierReleaseAreAccepted) {
     body["model"] = "decent";
     const ClientFormat format =
         body.contains("input") ? ResponsesFormat() : ChatCompletionsFormat();
-    const auto read = ReadRequest(format.read, body.dump(), {old_.roster()});
+    const auto read = ReadRequest(format.read, body.dump(), {roster_});
     ASSERT_TRUE(std::holds_alternative<ChatRequest>(read)) << body;
-    EXPECT_EQ(Accepted(old_.roster(), std::get<ChatRequest>(read)), absl::OkStatus()) << body;
+    EXPECT_EQ(Accepted(roster_, std::get<ChatRequest>(read)), absl::OkStatus()) << body;
   }
 }
 
