@@ -17,7 +17,6 @@ bool SharesAnotherRoster(const PeerInfo& peer, const std::vector<PeerInfo>& peer
 
 std::string ClaimInWords(const RosterStanding::Claim& claim) {
   if (claim.unknown_key) return claim.member + " reports that its roster lacks this node's key";
-  if (claim.epoch == 0) return claim.member + " reports another roster";
   return Concat(claim.member, " reports the later roster of epoch ", claim.epoch);
 }
 
@@ -32,10 +31,7 @@ RosterStanding RosterStandingOf(const NodeStatus& status, const std::vector<Peer
   for (const PeerInfo& peer : peers) {
     if (peer.epoch != status.epoch || SharesAnotherRoster(peer, peers)) continue;
     const bool is_later = peer.reported_epoch > status.epoch;
-    // The call of an earlier release names no epoch, so that peer can also be the one behind.
-    const bool may_be_later =
-        peer.state == "other roster" && peer.reported_epoch == 0 && !standing.has_quorum;
-    if (!is_later && !may_be_later && !peer.reports_unknown_key) continue;
+    if (!is_later && !peer.reports_unknown_key) continue;
     standing.claims.push_back(
         {peer.name, is_later ? peer.reported_epoch : 0, peer.reports_unknown_key});
   }
