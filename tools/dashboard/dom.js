@@ -39,10 +39,10 @@ export function fill(element, ...children) {
   return append(element, children);
 }
 
-// IsInvisible of node/text/unicode.h, except for tab, line end and the two joiners. Such characters
-// can change the direction of text, and hide whole prompts.
-const HIDDEN =
-  /(?![\t\n\u200c-\u200d]|[\u180b-\u180d]|[\ufe00-\ufe0f])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{DI}]/gu;
+// Control characters, and those that Unicode calls ignorable. They can change the direction of
+// text, and hide whole prompts. Tab, line end, joiners and the selectors of shapes stay.
+const KEPT = /[\t\n\u200c-\u200d]|[\u180b-\u180d]|[\ufe00-\ufe0f]/u;
+const HIDDEN = new RegExp(`(?!${KEPT.source})[\\p{Cc}\\p{Zl}\\p{Zp}\\p{DI}\\ufff9-\\ufffb]`, 'gu');
 
 export const countHidden = (text) => text.match(HIDDEN)?.length ?? 0;
 
