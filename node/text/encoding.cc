@@ -115,7 +115,20 @@ size_t LastLineOf(std::string_view text) {
   return line;
 }
 
+// ISO-2022 has only bytes of ASCII, and begins each run of wide characters with this escape.
+constexpr std::string_view kIso2022Escape = "\x1B$";
+
 // The messages of all errors end with the remedy, so that a command can add its option.
+absl::Status WrongEncodingError(std::string_view text_before, std::string_view encoding,
+                                bool has_mark) {
+  const std::string problem = Concat("is not ", encoding, " in line ", LastLineOf(text_before));
+  if (has_mark) {
+    return absl::DataLossError(problem +
+                               ", despite its byte order mark. Get it again, or save it as UTF-8");
+  }
+  return absl::OutOfRangeError(problem + ". Save it as UTF-8 (in Excel: \"CSV UTF-8\")");
+}
+
 absl::StatusOr<std::string> Convert(std::string_view bytes, std::string_view encoding,
                                     bool has_mark) {
   std::optional<Conversion> read =
@@ -124,13 +137,7 @@ absl::StatusOr<std::string> Convert(std::string_view bytes, std::string_view enc
   // iconv also accepts values above U+10FFFF.
   const size_t valid = ValidUtf8Bytes(read->text);
   if (read->is_whole && valid == read->text.size()) return std::move(read->text);
-  read->text.resize(valid);
-  const std::string problem = Concat("is not ", encoding, " in line ", LastLineOf(read->text));
-  if (has_mark) {
-    return absl::DataLossError(problem +
-                               ", despite its byte order mark. Get it again, or save it as UTF-8");
-  }
-  return absl::OutOfRangeError(problem + ". Save it as UTF-8 (in Excel: \"CSV UTF-8\")");
+  return WrongEncodingError(std::string_view(read->text).substr(0, valid), encoding, has_mark);
 }
 
 // Random bytes are valid in many encodings, but a tenth of them are control characters.
@@ -173,6 +180,10 @@ absl::StatusOr<DecodedText> DecodeText(std::string_view bytes, std::string_view 
   if (LooksBinary(decoded.text) || (decoded.text != bytes && HasManyControls(decoded.text))) {
     return BinaryDataError();
   }
+  if (const size_t escape = bytes.find(kIso2022Escape);
+      mark.empty() && named.empty() && escape != std::string_view::npos) {
+    return WrongEncodingError(bytes.substr(0, escape), kUtf8Name, /*has_mark=*/false);
+  }
   return decoded;
 }
 
@@ -204,7 +215,7 @@ bool HasWideMark(std::string_view bytes) {
 }
 
 bool IsUtf8Text(std::string_view bytes) {
-  return IsValidUtf8(bytes) && !LooksBinary(bytes) && !ContainsAny(bytes, {"\x1B$"});
+  return IsValidUtf8(bytes) && !LooksBinary(bytes) && !ContainsAny(bytes, {kIso2022Escape});
 }
 
 bool LooksBinary(std::string_view bytes) {

@@ -39,6 +39,7 @@ TEST(DecodeText, ReadsAnotherEncodingOnlyByItsName) {
       {"gb2312", "\xCA\xC7\x81\x40", "是丂"},
       {"big5", "\xAC\x4F", "是"},
       {"shift_jis", "\x95\x5C\\\x87\x40", "表\\①"},
+      {"iso-2022-jp", "\x1B$BF|\x1B(B", "日"},
       {"euc-kr", "\xC7\xD1", "한"},
   };
   for (const auto& [encoding, bytes, text] : samples) {
@@ -55,8 +56,8 @@ TEST(DecodeText, ReadsAnotherEncodingOnlyByItsName) {
 TEST(DecodeText, ANameAlsoAppliesToBytesThatAreValidUtf8) {
   EXPECT_EQ(Decoded("\xC4\xA3\xCA\xBD", "gbk"), "模式");
   EXPECT_EQ(Decoded("\xC4\xA3\xCA\xBD"), "\xC4\xA3\xCA\xBD");
-  EXPECT_EQ(Decoded("\x1B$BF|\x1B(B", "iso-2022-jp"), "日");
-  EXPECT_EQ(Decoded("\x1B$BF|\x1B(B"), "\x1B$BF|\x1B(B");
+  EXPECT_EQ(Decoded("\x1B$BF|\x1B(B", "utf-8"), "\x1B$BF|\x1B(B");
+  EXPECT_EQ(Decoded("\x1B[31mred\x1B(B\x1B[m"), "\x1B[31mred\x1B(B\x1B[m");
 }
 
 TEST(DecodeText, AByteOrderMarkHasPriority) {

@@ -534,6 +534,16 @@ class Decisions(unittest.TestCase):
         self.assertEqual(self.column("final"), ["1.10", "bug"])
         self.assertEqual(self.column("city"), ["Köln", "Bonn"])
 
+    def test_an_answer_with_control_characters_leaves_the_output_readable(self):
+        self.use(".csv", ".csv")
+        self.form = []
+        self.models.reply = lambda node, row: "\x1b$B" + "\x01" * 900 + "end"
+        self.write("a")
+        self.batch()
+        self.assertIn(b"\x1b$B\x01", self.out.read_bytes())
+        self.out.write_bytes(self.out.read_bytes() + b"\n")
+        self.assertIsNone(self.batch()["kept_copy"])
+
     def test_the_rounding_of_a_spreadsheet_is_no_edit(self):
         self.use(".xlsx", ".xlsx")
         self.write([float(f"{i}.000000000000005") for i in range(1, 8)])

@@ -104,7 +104,8 @@ class Spreadsheets(unittest.TestCase):
         )
 
     def test_a_cut_character_damages_only_itself(self):
-        self.assertEqual(self.check("text\nGrüße\nKö".encode()[:-1]), ["Grüße", "K\ufffd"])
+        content = "text\nGrüße\nKö".encode()[:-1]
+        self.assertEqual(self.check(content, *PROMPT, "--encoding=utf-8"), ["Grüße", "K\ufffd"])
         self.assertIn("line 3", self.done.stderr)
 
     def test_rows_are_neither_joined_nor_lost_silently(self):

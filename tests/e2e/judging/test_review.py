@@ -284,7 +284,7 @@ class Review(ReviewCase):
         self.models.findings = lambda *_: [finding("bug: a", file="доступ 1.py", line=2)]
         result = self.review(cwd="src")
         self.assertCountEqual(
-            result["files"], ["new näme.py", "gone.py", "src/доступ 1.py", 'n"ew.py', "link"]
+            result["files"], ["new näme.py", "gone.py", 'n"ew.py', "link"]
         )
         self.assertEqual(
             {one["file"]: one["reason"] for one in result["skipped_files"]},

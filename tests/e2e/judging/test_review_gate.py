@@ -203,9 +203,9 @@ class Gate(unittest.TestCase):
         code["padded.js"] = b"run()\n//" + bytes(999)
         for name, content in (binary | code).items():
             (self.user.clone / name).write_bytes(content)
-        uncommitted = self.review("--fail-on major")
+        uncommitted = self.review("--fail-on major --encoding cp1252")
         self.user.commit({})
-        for result in uncommitted, self.review("--fail-on major"):
+        for result in uncommitted, self.review("--fail-on major --encoding cp1252"):
             self.assertCountEqual(result["files"], code)
             reasons = {one["file"]: one["reason"] for one in result["skipped_files"]}
             self.assertEqual(reasons, dict.fromkeys(binary, "binary"))

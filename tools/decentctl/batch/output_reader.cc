@@ -107,7 +107,10 @@ absl::StatusOr<Texts> ReadOutput(const std::string& path, const TableWriter& wri
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, 4 * kMaxTableBytes);
   if (!bytes.ok()) return bytes.status();
   if (writer.format().workbook) return ReadOutputSheet(*bytes, writer.rows().of_sheet(), visit);
-  absl::StatusOr<DecodedText> file = DecodeText(*bytes);
+  // An answer can have any control characters, which DecodeText would take for another format.
+  if (bytes->starts_with(kUtf8Mark) && IsValidUtf8(*bytes)) bytes->erase(0, kUtf8Mark.size());
+  absl::StatusOr<DecodedText> file =
+      IsValidUtf8(*bytes) ? DecodedText{*std::move(bytes)} : DecodeText(*bytes);
   if (!file.ok()) return absl::OutOfRangeError(file.status().message());
   if (writer.format().json()) return ReadOutputObjects(std::move(file->text), visit);
   absl::StrReplaceAll({{"\r\n", "\n"}, {"\r", "\n"}}, &file->text);
