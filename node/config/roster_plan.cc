@@ -21,13 +21,15 @@ const char* RolesInWords(const RosterNode& node) {
 }
 
 std::string MemberInWords(const RosterNode& node) {
-  return Concat(node.name, " (", RolesInWords(node), node.owner.empty() ? "" : ", owner " + node.owner,
+  return Concat(node.name, " (", RolesInWords(node),
+                node.owner.empty() ? "" : ", owner " + node.owner,
                 node.model_family.empty() ? "" : ", family " + node.model_family,
                 node.addresses.empty() ? "" : ", at " + Join(node.addresses, " and "), ", key ",
                 node.key.Hex(), ")");
 }
 
-// One line for each field that differs. Addresses are not signed, so they are no change on their own.
+// One line for each field that differs. Addresses are not signed, so they are no change on their
+// own.
 std::vector<std::string> MemberDifferences(const RosterNode& before, const RosterNode& after) {
   // A new field of RosterNode fails to compile here. MemberInWords must then show it too.
   const auto& [name, key, addresses, worker, evaluator, owner, model_family] = after;

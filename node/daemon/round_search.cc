@@ -19,8 +19,8 @@ namespace {
 constexpr size_t kMinSearchedIdDigits = 8;  // shorter numbers would match ids by chance
 constexpr size_t kMaxStep = 1024;           // rounds; from this step on, each one is a whole day
 
-// Goes back in growing steps, each within one local day. A run ends with its day, so a full page needs
-// no older round.
+// Goes back in growing steps, each within one local day. A run ends with its day, so a full page
+// needs no older round.
 struct Search {
   Council& council;
   Store& store;

@@ -68,8 +68,8 @@ std::string DescribeMedians(const RoundReport& report, const ReportedAnswer& ans
   std::vector<std::string> parts;
   for (const double points : MediansInPoints(report, answer)) {
     const std::string& name = names[parts.size()];
-    parts.push_back(Concat(CriterionInWords(name), " ",
-                           FormatMicroPoints(std::llround(points * 1e6))));
+    parts.push_back(
+        Concat(CriterionInWords(name), " ", FormatMicroPoints(std::llround(points * 1e6))));
   }
   return screen.Entry("   ", "Geometric median: " + Join(parts, ", "));
 }
@@ -330,7 +330,8 @@ std::string DescribeDecision(const RoundReport& report, const Screen& screen) {
 
 std::string DescribeVeto(const RoundReport& report, const Screen& screen) {
   const std::string veto = WhyVetoed(report.proof);
-  return veto.empty() ? "" : screen.Entry("Withheld   ", "from programs by default, because " + veto);
+  return veto.empty() ? ""
+                      : screen.Entry("Withheld   ", "from programs by default, because " + veto);
 }
 
 std::string DescribeConfidence(const RoundReport& report, const Screen& screen) {

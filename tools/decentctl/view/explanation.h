@@ -32,8 +32,8 @@ std::string DescribeVeto(const RoundReport& report, const Screen& screen);
 std::string DescribeConfidence(const RoundReport& report, const Screen& screen);
 
 // Each answer with the cause of its rank and the judges' reasons. Without a board, also the
-// supporters and dissenters. `explain`: the command that shows an answer whole. With it, a council's
-// long texts are omitted.
+// supporters and dissenters. `explain`: the command that shows an answer whole. With it, a
+// council's long texts are omitted.
 std::string DescribeReasons(const RoundReport& report, const Screen& screen,
                             const Invocation& invocation, const std::string& explain = "");
 

@@ -17,9 +17,10 @@ std::string FindingWithQuote(ListedFinding one, const std::string& label, const 
   std::vector<std::string> others = PlacesOf(one);
   if (!others.empty()) others.erase(others.begin());
   const std::string severity = Concat(SeverityName(one.severity), ":");
-  const std::string line = Concat(one.place.file.empty() ? "-" : one.place.file, ":", one.place.line,
-                                  ": ", severity, " ", one.text, " [", CountsOf(one),
-                                  others.empty() ? "" : "; also at ", Join(others, ", "), label, "]");
+  const std::string line =
+      Concat(one.place.file.empty() ? "-" : one.place.file, ":", one.place.line, ": ", severity,
+             " ", one.text, " [", CountsOf(one), others.empty() ? "" : "; also at ",
+             Join(others, ", "), label, "]");
   std::string out = screen.Indented(PrintableLine(line)).substr(2);
   if (const size_t at = out.find(severity); at != std::string::npos) {
     out.replace(at, severity.size(),

@@ -89,8 +89,8 @@ std::string Costs(const Json& rows, size_t width) {
   bool former = false;
   for (const Json& row : rows) {
     former |= ValueAt(row, {"current"}) != true;
-    costs.Add({Label(row, 34), Concat(Number(row, "rounds")),
-               Time(row, "mean_answer_ms"), Tokens(row), Money(row)});
+    costs.Add({Label(row, 34), Concat(Number(row, "rounds")), Time(row, "mean_answer_ms"),
+               Tokens(row), Money(row)});
   }
   return Concat(costs.Folded(0, width), former ? "* an earlier model or member\n" : "");
 }
@@ -109,8 +109,7 @@ std::vector<const Rate*> RatesOf(const Json& rows) {
 std::string Tables(const Json& rows, const Screen& screen) {
   const std::vector<const Rate*> rates = RatesOf(rows);
   std::vector<TextTable::Column> columns = {{kTitleOfMember}};
-  for (const Rate* rate : rates)
-    columns.push_back({rate->title, TextTable::Align::kRight});
+  for (const Rate* rate : rates) columns.push_back({rate->title, TextTable::Align::kRight});
   columns.push_back({kTitleOfChanged, TextTable::Align::kRight});
   TextTable results(columns);
   for (const Json& row : rows) {
@@ -129,8 +128,7 @@ std::string Tables(const Json& rows, const Screen& screen) {
 // Names each kind of cost that the sum lacks.
 std::string Total(const Json& reply, size_t width) {
   const Json& total = ValueAt(reply, {"total"});
-  std::string text =
-      Concat("Total cost: ", Money(total), ". Tokens: ", Tokens(total), ".");
+  std::string text = Concat("Total cost: ", Money(total), ". Tokens: ", Tokens(total), ".");
   if (const uint64_t count = Number(total, "unpriced_calls"); count > 0) {
     Append(text, " The price of ", FormatCount(count, "call"), " is unknown.");
   }
@@ -192,8 +190,8 @@ std::string MembersText(const nlohmann::ordered_json& reply, const Screen& scree
   if (rows.empty()) return text + total;
   Append(text, "\n", members_view::Tables(rows, screen), "\n");
   const auto define = [&](const char* title, const char* field) {
-    text += Paragraph(width, TextAt(reply, {"definitions", field}),
-                      absl::StrFormat("%-20s", title));
+    text +=
+        Paragraph(width, TextAt(reply, {"definitions", field}), absl::StrFormat("%-20s", title));
   };
   for (const auto* rate : members_view::RatesOf(rows)) {
     define(rate->title, rate->field);

@@ -5,12 +5,15 @@
 #include "node/core/second_pass.h"
 #include "node/report/choice_report.h"
 #include "node/report/merge_report.h"
+#include "node/report/review_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/findings.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/receipt_report.h"
 #include "tools/decentctl/view/short_report.h"
+#include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -29,21 +32,43 @@ std::string WinnerInBrief(const RoundReport& report) {
   return Join(parts, ", ");
 }
 
+// An answer without a doubt needs no words of its judges.
+std::string FindingsInProof(const RoundReport& report, const Screen& screen) {
+  if (report.proof.query.review && report.winner != nullptr) {
+    return DescribeFindings(FindingsOf(report.proof), ShownFindings::kUnfolded, MemberNames(report),
+                            screen);
+  }
+  const bool has_doubt = report.confidence.warns() || !report.confidence.objections.empty();
+  return has_doubt || IsCheck(report.proof.query) ? RemarksBelow(report, screen) : "";
+}
+
 }  // namespace
 
 std::string SignaturesInWords(size_t signers, const Roster& roster, bool authenticated,
                               const Screen& screen) {
   const std::string nodes = Concat(signers, " of ", FormatCount(roster.n(), "node"));
   if (authenticated) return screen.Entry("Valid: ", nodes + " of your council signed this.");
-  const std::string words = screen.Entry("", Concat("NOT AUTHENTICATED: ", nodes,
-                                                    " of an unknown council signed this."));
+  const std::string words =
+      screen.Entry("", Concat("NOT AUTHENTICATED: ", nodes, " of an unknown council signed this."));
   return screen.Striking(std::string(Trim(words))) + "\n";
 }
 
-std::string DescribeSignedResult(const RoundReport& report, const Screen& screen) {
+std::string DescribeSignedQuestion(const RoundReport& report, const Screen& screen) {
   const CheckedBundle& proof = report.proof;
+  const CheckedBundle& asked = proof.query.parent && report.earlier ? *report.earlier : proof;
+  return SignaturesInWords(proof.decisions.size(), proof.roster, proof.authenticated, screen) +
+         SignedQuestion(asked.query, screen);
+}
+
+std::string DescribeSignedResult(const RoundReport& report, const Screen& screen, bool details) {
+  const CheckedBundle& proof = report.proof;
+  if (details) {
+    const std::string answers = IsCheck(proof.query) ? "" : DescribeAnswers(report, screen);
+    return Concat("\n", answers, answers.empty() ? "" : "\n", DescribeRound(report, screen));
+  }
   const Answer& reply = report.delivery.reply;
-  const bool has_winner = report.winner != nullptr && !proof.query.review && !IsCheck(proof.query) &&
+  const bool has_winner = report.winner != nullptr && !proof.query.review &&
+                          !IsCheck(proof.query) &&
                           report.delivery.ending != Delivery::Ending::kWithheld;
   std::string text;
   if (has_winner) {
@@ -60,7 +85,11 @@ std::string DescribeSignedResult(const RoundReport& report, const Screen& screen
   if (proof.query.members.size() > 1) {
     text += screen.Entry("Members    ", ChoiceInWords(proof.roster, proof.query));
   }
-  return text + WarningsOfRound(report, screen);
+  for (const std::string& warning : WarningsOf(report, /*with_absent=*/report.winner == nullptr)) {
+    // The first line already has this one.
+    if (warning != DescribeTrust(proof)) text += screen.Entry("Warning    ", warning);
+  }
+  return text + FindingsInProof(report, screen);
 }
 
 }  // namespace decentd

@@ -9,11 +9,16 @@
 
 namespace decentd {
 
-// "Valid: 4 of 4 nodes of your council signed this." It begins with "Valid" only if `authenticated`.
+// "Valid: 4 of 4 nodes of your council signed this." It begins with "Valid" only if
+// `authenticated`.
 std::string SignaturesInWords(size_t signers, const Roster& roster, bool authenticated,
                               const Screen& screen);
 
-// The delivered answer with its author and confidence, or else why there is none. Also each warning.
-std::string DescribeSignedResult(const RoundReport& report, const Screen& screen);
+// That line, and all messages and options of the question.
+std::string DescribeSignedQuestion(const RoundReport& report, const Screen& screen);
+
+// The delivered answer with its author and confidence, or else why there is none. Each doubt and
+// each warning follows. `details` has DescribeRound instead.
+std::string DescribeSignedResult(const RoundReport& report, const Screen& screen, bool details);
 
 }  // namespace decentd

@@ -1,4 +1,5 @@
-// A model's whole text inside a report. Each line has a margin, so the text cannot imitate the report.
+// A model's whole text inside a report. Each line has a margin, so the text cannot imitate the
+// report.
 #pragma once
 
 #include <string>

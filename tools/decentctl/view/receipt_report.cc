@@ -126,7 +126,7 @@ std::string SignedLines(std::string_view title, const std::string& text,
   std::string lines = text.empty() ? "" : screen.Entry(absl::StrFormat("%-11s", title), text);
   for (const ToolCall& call : calls) {
     const std::string id = call.id.empty() ? "" : " as " + call.id;
-    lines += screen.Entry("Call       ", PrintableLine(Concat(call.name, " ", call.arguments, id)));
+    lines += screen.Entry("Call       ", Concat(call.name, " ", call.arguments, id));
   }
   return lines;
 }

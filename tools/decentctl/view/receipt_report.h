@@ -11,7 +11,8 @@
 
 namespace decentd {
 
-// A text and its calls, as entries of a report. `title` has at most ten columns. Safe for a terminal.
+// A text and its calls, as entries of a report. `title` has at most ten columns. Safe for a
+// terminal.
 std::string SignedLines(std::string_view title, const std::string& text,
                         const std::vector<ToolCall>& calls, const Screen& screen);
 

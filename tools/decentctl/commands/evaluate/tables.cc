@@ -209,8 +209,8 @@ std::string ResultsAsText(const Results& results, const Screen& screen, bool det
       line.cells[0] = names.WithName(line.cells[0]);
       if (!brief || !line.cells[1].empty()) printed.Add(line.cells);
     }
-    Append(tables, "\n", table.title, "\n",
-           screen.Entry("  ", table.explanation), printed.Folded(2, screen.width));
+    Append(tables, "\n", table.title, "\n", screen.Entry("  ", table.explanation),
+           printed.Folded(2, screen.width));
   }
   for (const Conclusion& conclusion : results.conclusions)
     findings += screen.Entry("  - ", conclusion.TextWith(names));

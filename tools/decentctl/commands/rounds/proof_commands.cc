@@ -138,16 +138,11 @@ ExitCode ShowReceipt(const Context& context, const ProofOptions& options,
 std::string DescribeProof(const Context& context, const ProofOptions& options,
                           const RoundReport& report) {
   const Screen& screen = context.screen;
-  const CheckedBundle& bundle = report.proof;
-  const CheckedBundle& asked = bundle.query.parent && report.earlier ? *report.earlier : bundle;
-  std::string text =
-      Concat(SignaturesInWords(bundle.decisions.size(), bundle.roster, bundle.authenticated, screen),
-             SignedQuestion(asked.query, screen), DescribeSignedResult(report, screen));
-  if (options.details) {
-    Append(text, "\n", DescribeChecks(bundle.checks, screen), DescribeRound(report, screen));
-  }
+  const std::string text = Concat(DescribeSignedQuestion(report, screen),
+                                  DescribeSignedResult(report, screen, options.details),
+                                  options.details ? DescribeChecks(report.proof.checks, screen) : "");
   if (!options.explain) return text;
-  if (!report.winner) return text + UnjudgedAnswers(report, screen);
+  if (!report.winner) return options.details ? text : text + UnjudgedAnswers(report, screen);
   return Concat(text, DescribeReasons(report, screen, context.invocation),
                 DescribeDecision(report, screen));
 }

@@ -25,7 +25,6 @@
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/proof_view.h"
-#include "tools/decentctl/view/receipt_report.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -280,14 +279,13 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   }
   const Screen& screen = context.screen;
   const CheckedBundle& proof = report.proof;
-  const CheckedBundle& asked = proof.query.parent && report.earlier ? *report.earlier : proof;
   const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen);
-  context.out << SignaturesInWords(proof.decisions.size(), proof.roster, proof.authenticated, screen)
-              << SignedQuestion(asked.query, screen)
-              << (call ? *call : DescribeSignedResult(report, screen))
+  context.out << DescribeSignedQuestion(report, screen)
+              << (call && !options.details ? *call
+                                           : DescribeSignedResult(report, screen, options.details))
               << AskerLine(proof.round, setup, screen);
-  if (!report.winner) context.out << UnjudgedAnswers(report, screen);
-  if (options.details) context.out << "\n" << DescribeRound(report, screen);
+  if (!report.winner && !options.details) context.out << UnjudgedAnswers(report, screen);
+  if (!proof.authenticated) context.Warn(DescribeTrust(proof));
   return ExitCodeOf(proof);
 }
 
