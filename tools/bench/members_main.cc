@@ -147,6 +147,16 @@ absl::StatusOr<double> WaitUntilCounted(const CouncilClient& client, uint64_t ro
       Concat("the node counted ", counted, " of ", rounds, " rounds"));
 }
 
+// The node's CPU time for the list that `decentctl rounds ls` requests.
+absl::StatusOr<double> CpuOfList(const CouncilClient& client, const DaemonProcess& node,
+                                 uint64_t rounds) {
+  const double before = node.CpuSeconds();
+  const auto found = client.FindRounds({.limit = rounds, .fold = true});
+  if (!found.ok()) return found.status();
+  if (found->rounds.size() != rounds) return absl::DataLossError("the list is incomplete");
+  return node.CpuSeconds() - before;
+}
+
 // Only the oldest round matches, so the node reads all of them.
 absl::StatusOr<double> TimeSearch(const CouncilClient& client) {
   const absl::Time start = absl::Now();
@@ -232,6 +242,9 @@ absl::Status MeasureMembers(const MembersOptions& options) {
   PrintMeasure("first reply after a crash and a restart", seconds.front());
   std::ranges::sort(seconds);
   PrintMeasure("median of 11 replies", seconds[seconds.size() / 2]);
+  const absl::StatusOr<double> listing = CpuOfList(client, *second, options.rounds);
+  if (!listing.ok()) return listing.status();
+  PrintMeasure("CPU of the node for the first list of all rounds", *listing);
   std::vector<DaemonProcess> running;
   running.push_back(*std::move(second));
   for (DaemonProcess& peer : std::span(council->daemons()).subspan(1))
