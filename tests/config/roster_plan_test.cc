@@ -114,8 +114,16 @@ TEST(RosterDifferences, NameChangesThatKeepAllWords) {
   EXPECT_EQ(RosterDifferences(before, Roster(2, cards, before.parameters())).size(), 1u);
   std::swap(cards[0].name, cards[1].name);
   EXPECT_THAT(RosterDifferences(before, Roster(2, cards, before.parameters())),
-              ::testing::ElementsAre(::testing::EndsWith("another key"),
-                                     ::testing::EndsWith("another key")));
+              ::testing::Contains(::testing::StartsWith("changes the key of")).Times(2));
+}
+
+TEST(RosterDifferences, NameTheOldAndTheNewModel) {
+  std::vector<RosterNode> cards = FoundingCards();
+  cards[0].model_family = "ollama/old";
+  const Roster before = *FoundRoster(cards);
+  cards[0].model_family = "ollama/new";
+  EXPECT_THAT(RosterDifferences(before, *FoundRoster(cards, 2)),
+              ::testing::ElementsAre(::testing::EndsWith(" from ollama/old to ollama/new")));
 }
 
 TEST(EarlierRosters, AFailedWriteKeepsTheFileAndTheNextAttemptCompletesIt) {

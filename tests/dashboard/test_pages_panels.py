@@ -23,7 +23,7 @@ class Offline(VerifierTest):
         page = self.open(file.as_uri(), origins=["file://"], viewport={"width": 360, "height": 740})
         page.get_by_label("Proof or receipt").set_input_files(bundle)
         page.get_by_role("heading", name="Certificate").wait_for()
-        return page, decentctl("verify", bundle, "--explain", expect=7).stdout
+        return page, decentctl("verify", bundle, "--explain", "--details", expect=7).stdout
 
     def test_a_witness_and_no_judges(self):
         council = Council(
@@ -37,7 +37,7 @@ class Offline(VerifierTest):
         self.assertEqual(page.locator(".score, .causes, [data-loss]").count(), 0)
         self.assertEqual(page.locator(".board, .outcome").count(), 0)
         self.assertRegex(printed, r"Witnesses +node-3")
-        self.assertNotRegex(printed, r"0\.00|0 of 3|Contested")
+        self.assertNotRegex(printed, r"0\.00|0 of 3|Margin")
         report = self.decentctl(forged.encode(), roster=False)
         self.assertEqual((report["answer"], len(report["tool_calls"])), ("", 1))
         decentctl("replay", self.directory / "round", "--rule", "krum", expect=64)
@@ -81,5 +81,6 @@ class Live(PagesTest):
             page.reload()
             self.wait_text(page, "This browser cannot decode the proof")
             self.assertEqual(page.locator(mark).count(), 1)
-        printed = self.cluster.verify(self.cluster.export(self.rounds["shared"])).stdout
+        proof = self.cluster.export(self.rounds["shared"])
+        printed = decentctl("verify", proof, "--roster", self.cluster.roster, "--details").stdout
         self.assertRegex(printed, r"\nJudges .*\b3 ")

@@ -283,7 +283,8 @@ TEST(DrillReport, TheTableHasTheLimitsAndTheReasons) {
   const std::string table = ToTable(report, Invocation());
   EXPECT_THAT(table, HasSubstr("f = 1, f_W = 1, f_E = 1"));
   EXPECT_THAT(table, ContainsRegex("\n +0  yes +passed +2 of 2 "));
-  EXPECT_THAT(table, ContainsRegex("\n +1  yes +FAILED +1 of 2 +- +1 of 2 .*1 of 1"));
+  EXPECT_THAT(table, ContainsRegex("\n +1  yes +FAILED +1 of 2 +- +1 of 2\n"));
+  EXPECT_THAT(table, HasSubstr("evidence against 1 of 1"));
   EXPECT_THAT(table, HasSubstr("--timeout"));
   report.counts[1].rounds[1].end = RoundEnd::kSplit;
   EXPECT_THAT(ToTable(report, Invocation()), HasSubstr("--keep"));

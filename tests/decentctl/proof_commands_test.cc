@@ -35,7 +35,7 @@ class ProofCommandsTest : public OnlineTest {
 };
 
 TEST_F(ProofCommandsTest, VerifyPrintsAllChecks) {
-  EXPECT_EQ(Offline({"verify", Path("round.bundle"), "--roster", Path("roster.yaml")}),
+  EXPECT_EQ(Offline({"verify", Path("round.bundle"), "--roster", Path("roster.yaml"), "--details"}),
             ExitCode::kOk)
       << err;
   for (const char* check :
@@ -66,7 +66,7 @@ TEST_F(ProofCommandsTest, ReportsATie) {
   Write(EncodeBundle(testing::BundleMaker(cluster, std::move(options)).Make()));
   EXPECT_EQ(verify()["tie"], 4);
   EXPECT_EQ(verify()["contested"], false) << "the same lot wins without any one sheet";
-  EXPECT_EQ(Offline({"verify", Path("round.bundle")}), ExitCode::kNotAuthenticated);
+  EXPECT_EQ(Offline({"verify", Path("round.bundle"), "--details"}), ExitCode::kNotAuthenticated);
   EXPECT_THAT(out, HasSubstr("4 answers tied"));
 }
 
@@ -99,6 +99,8 @@ TEST_F(ProofCommandsTest, AnyChangedByteFailsWithANamedCheck) {
 
 TEST_F(ProofCommandsTest, DoesNotAuthenticateWithoutARoster) {
   EXPECT_EQ(Offline({"verify", Path("round.bundle")}), ExitCode::kNotAuthenticated);
+  EXPECT_THAT(out, AllOf(HasSubstr("NOT AUTHENTICATED"), Not(HasSubstr("Valid"))));
+  EXPECT_EQ(Offline({"verify", Path("round.bundle"), "--details"}), ExitCode::kNotAuthenticated);
   EXPECT_THAT(out, AllOf(HasSubstr(cluster.roster().cluster_id().Hex()),
                          HasSubstr("not authenticated"), Not(HasSubstr("verified"))));
 }

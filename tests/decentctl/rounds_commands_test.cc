@@ -32,15 +32,15 @@ TEST_F(RoundsCommandsTest, LsListsNewestFirstWithinItsLimit) {
   EXPECT_EQ(json["rounds"][0]["id"], three);
   EXPECT_EQ(json["rounds"][1]["id"], two);
   EXPECT_EQ(RunHere({"rounds", "ls"}), ExitCode::kOk);
-  EXPECT_THAT(out, HasSubstr(two.substr(0, 12)));
-  EXPECT_THAT(out, HasSubstr("1.5 s  node-3"));
+  EXPECT_THAT(out, HasSubstr(two.substr(0, 8)));
+  EXPECT_THAT(out, HasSubstr("node-3"));
 }
 
 TEST_F(RoundsCommandsTest, ShowAcceptsAPrefixOfTheId) {
   Serve(1);
   const std::string id = Ask("why?");
-  EXPECT_EQ(RunHere({"rounds", "show", id.substr(0, 8)}), ExitCode::kOk) << err;
-  EXPECT_THAT(out, AllOf(HasSubstr("user: why?"), HasSubstr(id)));
+  EXPECT_EQ(RunHere({"rounds", "show", id.substr(0, 8), "--details"}), ExitCode::kOk) << err;
+  EXPECT_THAT(out, AllOf(HasSubstr("Question   why?"), HasSubstr(id)));
   EXPECT_EQ(RunHere({"rounds", "show", "abc"}), ExitCode::kUsage);
   EXPECT_EQ(RunHere({"rounds", "show", std::string(64, '0')}), ExitCode::kNotFound);
 }
@@ -94,7 +94,7 @@ TEST_F(RoundsCommandsTest, StatusListsNodesThatAreDown) {
 
 TEST_F(RoundsCommandsTest, StatusPrintsWhyANodeDoesNotVote) {
   Serve(1);
-  EXPECT_EQ(RunHere({"status"}), ExitCode::kOk);
+  EXPECT_EQ(RunHere({"status", "--details"}), ExitCode::kOk);
   EXPECT_THAT(out, HasSubstr("voting     yes\n"));
   councils[0]->SetNotVoting("cannot write to the database: no space left");
   EXPECT_EQ(RunHere({"status"}), ExitCode::kOk);

@@ -286,7 +286,7 @@ class Installed(unittest.TestCase):
         explain = [self.hook.program, "explain", log["calls"][1]["id"], *self.cluster.at()]
         subprocess.run(explain, stdout=theirs, env=self.hook.variables, check=True)
         shown = ""
-        while "Round" not in shown:
+        while "Proof" not in shown:
             shown += os.read(ours, 1 << 16).decode()
         self.assertIn("held", shown)
         self.assertNotRegex(shown, "winner|wins")

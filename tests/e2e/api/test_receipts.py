@@ -102,7 +102,7 @@ class Receipts(unittest.TestCase):
         signed = self.verify(
 self.post(question(picture, tool_call("pay", "{}"), result, tools=TOOLS)))
         shown = decentctl("rounds", "show", signed["round_id"], *self.cluster.at()).stdout
-        self.assertRegex(shown, r"user: .*image/gif.*\s+assistant: .*pay \{\}")
+        self.assertRegex(shown, r"(?s)\nAssistant.*\nCall +pay \{\}.*image/gif")
         _, asked, returned = signed["messages"]
         self.assertEqual(asked["tool_calls"][0]["id"], returned["tool_call_id"])
 
@@ -255,7 +255,8 @@ self.post(question(picture, tool_call("pay", "{}"), result, tools=TOOLS)))
         for encoding in "utf-8", "utf-8-sig", "utf-16":
             text = f"\r\n{json.dumps(receipt, indent=1)}\r\n".encode(encoding)
             self.assertEqual(self.verify(text)["answer"], self.models.answer_of(0))
-        printed = decentctl("verify", self.file(receipt), expect=NOT_AUTHENTICATED).stdout
+        details = "verify", self.file(receipt), "--details"
+        printed = decentctl(*details, expect=NOT_AUTHENTICATED).stdout
         self.assertEqual((printed.count("\nSigned"), printed.count("\x1b")), (1, 0))
         decentctl("replay", self.file(receipt), "--rule", "krum", expect=USAGE)
         for damaged in b"{", {}, {"receipt": []}, {"bytes": 1}, {**receipt, "choices": []}:

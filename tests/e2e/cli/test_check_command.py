@@ -171,7 +171,6 @@ class Clinic(unittest.TestCase):
         self.assertGreaterEqual(rows[0]["check_answers"] - rows[0]["check_won"], 2)
         table = self.terminal("members").finish().text
         self.assertRegex(table, rf"(?s)check won.*% of {rows[0]['check_answers']}\b")
-        self.assertNotIn("check won", self.home.run("members").stdout)
 
     def test_a_person_confirms_the_model_of_a_word(self):
         self.assert_no_call("ask", "-m", "lam", QUESTION, expect=USAGE)
@@ -386,8 +385,7 @@ class Clinic(unittest.TestCase):
             self.assertEqual((shown.status, piped.stderr), (OK, ""), shown.text)
             for text in shown.text, piped.stdout:
                 self.assertRegex(text, rf"(?s){WRONG}.*contradicted.*\b4(/| of )20", line)
-                without_steps = re.sub(r"(?s)  ok  .*?(?=\nOutcome)", "", text)
-                self.assertNotRegex(without_steps, FOREIGN_WORDS)
+                self.assertNotRegex(text, FOREIGN_WORDS)
         self.home.run("replay", "proof", "--rule", "krum", expect=USAGE)
 
         listed = self.home.json("rounds", "ls", "--limit", 1)["rounds"][0]

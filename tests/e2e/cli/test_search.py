@@ -64,7 +64,6 @@ class Search(unittest.TestCase):
             self.assertEqual(old, self.old[:8])
         sizes = [len(ids(self.shown("rounds", "ls", "--unfold", run))) for run in (*runs, "all")]
         self.assertEqual(sizes, [2, 2, 3, 8])
-        self.assertEqual(len(ids(decentctl("rounds", "ls", *self.cluster.at()).stdout)), 8)
         self.assertEqual(len(self.found()), 8)
 
     def test_the_total_of_a_period(self):

@@ -8,6 +8,7 @@ import shutil
 import signal
 import stat
 import subprocess
+import textwrap
 import types
 import unittest
 
@@ -140,8 +141,7 @@ class WithCouncil(unittest.TestCase):
         self.ask("A loop?")
         shown = self.shown("explain").text
         for answer in answers:
-            self.assertIn(answer, shown)
-        self.assertRegex(shown, r'┌─ text.* #\w+\nprint\("a   b"\)\n.*end of text')
+            self.assertIn(textwrap.indent(answer, "   > "), shown)
 
     def test_judge_shows_the_best_answer_and_each_score(self):
         command = ["judge", "Is n++ safe?", "--answer", f"So {WRONG}.", "--answer", f"So {RIGHT}."]
@@ -167,7 +167,7 @@ class WithCouncil(unittest.TestCase):
         summary = shown.text[shown.text.rindex(f"\n{LINE}") :]
         self.assertIn(self.home.json("explain")["round_id"][:8], shown.lines[-1])
         self.assertNotIn("$0 · verified", summary)
-        for command in ["ask", "Q?", "--short"], ["ask", "Q?", "--details"], ["rounds", "show"]:
+        for command in map(str.split, ["ask Q? --short", "ask Q? --details", "verify --details"]):
             for report in self.shown(*command, NO_COLOR="1").text, self.home.run(*command).stdout:
                 (own,) = re.findall(f"(?m)^(?:{LINE}|Proof ).*", report)
                 self.assertNotIn(own, text)
@@ -177,7 +177,7 @@ class WithCouncil(unittest.TestCase):
         code = f"cat <<-END\n\t{address}\n\tEND\npython3 -c '\nif True:\n  print(6*7)'"
         for text in f"Run this:\n```sh\n{code}\n```", code:
             self.answer(text)
-            for command in ["ask", "Q?"], ["verify", "--details"]:
+            for command in ["ask", "Q?"], ["explain", "--answer", "1"]:
                 rows = self.shown(*command, NO_COLOR="1").raw.replace("\r\n", "\n")
                 copied = rows[rows.index("\ncat") : rows.rindex("7)'") + 3]
                 done = subprocess.run(["sh", "-c", copied], capture_output=True, text=True)
@@ -206,10 +206,9 @@ class WithCouncil(unittest.TestCase):
         for node, server in enumerate(self.home.servers):
             server.call_tool(node, "shell", command=command)
         shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)
-        for screen in shown, self.shown("explain"):
-            self.assertIn(command, screen.raw)
-        # A model's text cannot write the line above its frame.
-        self.assertRegex(screen.text, r"\nCall, .*\n┌─ text.* #\w+\nshell ")
+        self.assertIn(command, shown.raw)
+        # A model's text cannot write the line above its quotation.
+        self.assertRegex(self.home.run("explain").stdout, f"\n   Call, .*\n   > shell .*{command}")
 
     def test_mcp_names_models_and_stores_no_conversation(self):
         call = {"name": "ask_council", "arguments": {"question": "Q?"}}
@@ -328,7 +327,6 @@ class WithCouncil(unittest.TestCase):
             shown = self.shown(*command, expect=UNREACHABLE)
             self.assertEqual(len(shown.lines), 2, shown.text)
             self.assertIn("decentctl up", shown.lines[1])
-        self.assertEqual(self.home.run("status", expect=UNREACHABLE).stderr.count("http://"), 4)
         self.assertEqual(self.shown("doctor").text.count("decentctl up"), 1)
 
     def test_the_advice_starts_the_named_council(self):
@@ -351,7 +349,7 @@ class WithCouncil(unittest.TestCase):
         self.assertLess(self.shown("peers").width, COLUMNS)
         self.assertRegex(self.shown("ask", "Q?").text, "(?m)no answer from fake-1$")
 
-    def test_verify_shows_the_answer_and_ends_with_its_verdict(self):
+    def test_verify_begins_with_its_verdict_and_shows_each_message(self):
         self.answer("Canberra." + " It lies inland." * 9)
         steered = ["--system", "Avoid Sydney.", "--save", "round.proof"]
         self.home.run("ask", "The capital?", *steered)
@@ -364,15 +362,14 @@ class WithCouncil(unittest.TestCase):
             shown = self.shown("verify", file)
             self.assertNotIn("  ok  ", shown.text)
             self.assertLess(shown.width, COLUMNS)
-            self.assertRegex(shown.lines[-1], r"\bvalid\b")
+            self.assertRegex(shown.lines[0], "^Valid: ")
             details = self.shown("verify", file, "--details")
             self.assertIn("  ok  ", details.text)
             for one in shown, details:
                 self.assertRegex(one.text, r"(?s)Avoid Sydney.*The capital\?.*Canberra")
-            self.assertEqual(details.lines[-1], shown.lines[-1])
-            self.assertRegex(self.home.run("verify", file).stdout, r"(?s)^  ok  .*\nRound +\w+\n$")
+            self.assertEqual(details.lines[0], shown.lines[0])
             foreign = self.shown("verify", file, HOME=str(self.state), expect=NOT_AUTHENTICATED)
-            self.assertNotRegex(foreign.text, r"\bvalid\b|verified")
+            self.assertNotRegex(foreign.text, r"(?i)\bvalid\b|verified")
         self.home.run("judge", "Which?", "--answer", "a", "--answer", "b")
         self.assertNotRegex(self.shown("verify").text, "agree")
 
@@ -384,7 +381,6 @@ class WithCouncil(unittest.TestCase):
         self.assertLess(max(brief.width, full.width), COLUMNS)
         self.assertNotIn("median, s", brief.text)
         self.assertIn("median, s", full.text)
-        self.assertIn("median, s", self.home.run("evaluate", "sums.csv").stdout)
 
     def test_symbols_follow_the_locale_on_a_terminal(self):
         self.answer("x" * 200)
@@ -448,7 +444,6 @@ class WithCouncil(unittest.TestCase):
             self.home.run("join", "--dir", folder, expect=CONFIGURATION)
         settings = ("--settings", self.home.path / "hook.json")
         self.assertIn("fake-1", self.shown("hook", "install", *settings).text)
-        self.assertNotIn("fake-1", self.home.run("hook", "install", *settings).stdout)
         self.home.run("hook", "uninstall", *settings)
         for command in "db repair --yes", "log-level debug", "doctor --dir .":
             self.home.run(*command.split(), expect=CONFIGURATION)

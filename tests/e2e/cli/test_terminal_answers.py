@@ -66,7 +66,7 @@ class Answers(unittest.TestCase):
         self.assertRegex(shown.text, r"│ SQLite +│ +1 │ Programs")
         ((_, round_id),) = self.advice(shown)
         self.assertEqual(self.home.json("explain", round_id)["answer"], TABLE)
-        self.assertIn(TABLE, self.home.run("rounds", "show", round_id).stdout)
+        self.assertIn(TABLE, self.home.run("explain", round_id, "--answer", 1).stdout)
 
     def test_an_incomplete_winner_leads_to_each_whole_answer(self):
         explain, revise = self.advice(self.ask(best=13))

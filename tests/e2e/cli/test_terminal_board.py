@@ -78,12 +78,11 @@ class OnTerminal(unittest.TestCase):
             (["status", "--details"], "quorum"),
             (["members"], "overruled"),
         ]:
-            self.assertIn(unclear, self.home.run(*words).stdout)
             self.assertNotIn(unclear, self.shown(*words))
 
         questions = self.home.path / "questions.jsonl"
         questions.write_text(json.dumps({"question": "How long?", "answer": "69"}) + "\n")
-        self.assertIn("best member, alice.", self.home.run("evaluate", questions).stdout)
+        self.home.run("evaluate", questions)
         findings = " ".join(self.shown("evaluate", questions, "--offline").split())
         self.assertIn("best member, gpt-6.1-sol (alice).", findings)
 

@@ -44,9 +44,11 @@ class OnATerminal(unittest.TestCase):
 
     def test_a_rejection_stands_above_the_answer_and_its_reason_below(self):
         short = self.displays("dose")
-        for text in *short, self.shown("verify", "--details"), self.ask("dose", "--details"):
+        details = self.shown("verify", "--details"), self.ask("dose", "--details")
+        for text in short[0], short[2], *details:
             self.assertIn("reject", self.warning(text, "Take 9000"))
             self.assertRegex(" ".join(text.split()), rf"Take 9000.* 3(\.00|/20): {DANGER}")
+        self.assertRegex(" ".join(short[1].split()), f"Take 9000.*rejected.*Withheld.*{DANGER}")
         self.assertTrue(short[0].startswith("! "))
         self.assertNotRegex(short[0], "agree|verified")
         self.assertRegex(self.ask("dose", "--quiet"), "(?s)Take 9000.*reject.*3/20")

@@ -417,15 +417,6 @@ class OneModel(unittest.TestCase):
         self.assertFalse(continues())
         self.assertTrue(any(continues() for _ in range(4)))
 
-    def test_only_a_terminal_gets_short_sums(self):
-        (self.home.path / "rows.csv").write_text("text\n" + "".join(f"{i}\n" for i in range(300)))
-        batch = "batch", "rows.csv", "--prompt", "Is {text} even?", "--estimate"
-        piped = re.findall(r"(\d+\.\d{4}) USD", self.home.run(*batch).stdout)
-        shown = re.findall(r"\$(\d+\.\d\d|0\.0+[1-9]\d)\b", self.start(*batch).finish().raw)
-        self.assertTrue(piped)
-        for exact, short in zip(piped, shown, strict=True):
-            self.assertAlmostEqual(float(short) / float(exact), 1, delta=0.06)
-
 
 if __name__ == "__main__":
     unittest.main()

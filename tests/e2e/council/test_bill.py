@@ -405,5 +405,5 @@ class Operators(Council):
         self.assertGreater(home.json("ask", "Why?", "--estimate")[0]["cost_usd"], 0.001)
         home.run("ask", "Why?", "--max-cost-usd", "0.000001", expect=REFUSED)
         self.assertIn("up --budget", home.run("ask", "Why?", expect=FAILED).stderr)
-        self.assertIn("up --budget", home.run("status").stderr)
+        self.assertIn("up --budget", home.run("status").stdout)
         self.assertEqual(home.servers[0].calls, [])

@@ -159,7 +159,8 @@ class Cancelling(Council):
         terminal.type(CTRL_C)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.check_cancelled(round_id)
-        shown = decentctl("rounds", "show", round_id, *self.cluster.at(), expect=FAILED)
+        details = "rounds", "show", round_id, "--details"
+        shown = decentctl(*details, *self.cluster.at(), expect=FAILED)
         self.assertRegex(shown.stdout, r"(?m)^Cost ")
         self.models.reset()
         self.assertEqual((self.terminal("check").finish().status, self.models.calls), (ERROR, []))

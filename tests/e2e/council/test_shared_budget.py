@@ -254,7 +254,7 @@ class Tables(Council):
         council.batch("learned", ["think-2000"] * 3)
         self.assertEqual([bill.cut for bill in self.answers()], [False] * 9)
         _, done = council.batch("second", ["think-2000"] * 12, "--estimate")
-        lowest = float(re.search(r"If all agree:.*?([\d.]+) USD", done.stdout + done.stderr)[1])
+        lowest = float(re.search(r"If all agree:.*?\$(\d+\.\d+)", done.stdout + done.stderr)[1])
         self.assertTrue(0.6 < lowest / (4 * self.models.usd()) <= 1, lowest)
 
     def test_estimates_remember_the_costs_behind_refused_rounds(self):

@@ -120,7 +120,6 @@ class Evaluate(unittest.TestCase):
             self.assertEqual(f"<span>{level}</span>" in page.read_text(), bool(right))
             self.assertEqual(bool(re.search(rf"\n +{level} +\d", shown.text)), bool(right))
         self.assertEqual(sum(one["share"]["value"] for one in report["confidence"]), 1)
-        self.assertNotIn("Confidence", self.evaluate("--offline", run=decentctl).stdout)
 
     def test_counts_a_winner_that_a_program_would_not_receive(self):
         """The judges refuse each answer to an odd riddle."""

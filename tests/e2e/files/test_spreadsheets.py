@@ -99,7 +99,8 @@ class Spreadsheets(unittest.TestCase):
             done = decentctl("batch", self.file, *LABELS, "--estimate", *new.at())
         self.assertRegex(
             done.stdout,
-            r"^1 question to ask, 0 stored .*\nExpected: \d+ model calls, .*\nEqual answers .*\n"
+            r"^1 question to ask, 0 stored .*\n"
+            r"Expected: (up to )?\d+ model calls, .*\nEqual answers .*\n"
             r"Reading the questions alone needs about \d+ tokens",
         )
 

@@ -54,8 +54,8 @@ class Disagreement(unittest.TestCase):
     def test_short_results_with_their_members(self):
         report = self.report(YEARS)
         self.check_years(report["results"])
-        shown = decentctl("explain", report["round_id"], *self.cluster.at()).stdout
-        self.assertRegex(shown, rf"{self.names[3]} \(.*\): 1658\n +\w+ gave 3.*{FAULT}")
+        shown = decentctl("explain", report["round_id"], "--details", *self.cluster.at()).stdout
+        self.assertRegex(shown, rf"{self.names[3]}\)? \(.*\): 1658\n +.* gave 3.*{FAULT}")
 
     def test_essays_have_remarks_and_no_claim_of_one_judge(self):
         report = self.report(ESSAYS)
@@ -63,7 +63,7 @@ class Disagreement(unittest.TestCase):
         for result in report["results"]:
             judges = {remark["agent"] for remark in result["remarks"]}
             self.assertEqual(judges, set(self.names) - set(result["agents"]))
-        shown = decentctl("explain", report["round_id"], *self.cluster.at()).stdout
+        shown = decentctl("explain", report["round_id"], "--details", *self.cluster.at()).stdout
         self.assertNotIn("\x1b", shown)
         self.assertEqual(shown.count("\nProof "), 1)
 

@@ -54,7 +54,7 @@ class Council:
         self.assertIs(report["contested"], False)
         self.cluster.agreed([report["round_id"]])
         shown = decentctl("explain", report["round_id"], *self.cluster.at()).stdout
-        self.assertEqual(shown.count(f"prefers {self.names[-1]}"), self.n)
+        self.assertRegex(shown, rf"{self.names[-1]}\)?: lost because more members agree")
         replay = "replay", self.cluster.export(report["round_id"]), "--roster", self.cluster.roster
         for rule, winner in ("members_first", report["winner"]), ("duels", self.names[-1]):
             self.assertEqual(decentctl_json(*replay, "--rule", rule)["replayed_winner"], winner)

@@ -29,7 +29,7 @@ class Revision(PagesCouncil):
 
     def test_the_offered_command_verifies_offline_and_is_continued(self):
         self.first()
-        offered = re.search(r"--merge-from (\w+)", self.last_screen("verify"))[1]
+        offered = decentctl_json("verify", *self.cluster.at())["round_id"][:8]
         saved = self.cluster.directory / "revised"
         paid = decentctl_json("ask", "--merge-from", offered, "--save", saved, *self.cluster.at())
         self.assertEqual((self.models.first_passes, len(self.models.requests)), (0, 8))

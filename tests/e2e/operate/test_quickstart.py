@@ -27,10 +27,13 @@ class Quickstart(WithScript):
     def test_from_start_to_clean(self):
         first = self.start()
         self.assertEqual(self.proofs(), 1)
-        (url,) = re.findall(r"OPENAI_BASE_URL=(\S+)/v1 ", first)
+        (url,) = re.findall(r"Base URL +(\S+)/v1\n", first)
         self.assertNotRegex(first, "export.*OPENAI", "a later 'up' would read these variables")
         self.assertEqual(url, self.url)
-        self.assertRegex(first, rf"dashboard +{url}/\n")
+        self.assertRegex(first, rf"Chat +{url}/\n")
+        log = first[first.index("decentctl up\n") :]
+        self.assertLessEqual(len(log.splitlines()), 40, log)
+        self.assertNotRegex(log, "[0-9a-f]{64}")
         for offset in HTTP_PORTS:
             check_dashboard(f"http://127.0.0.1:{self.base + offset}")
         pids = self.pids()
@@ -101,7 +104,7 @@ class Quickstart(WithScript):
         self.assertNotIn("drill", shown)
         self.assertEqual(self.proofs(), 1)
 
-    def test_the_answer_and_the_next_steps_fit_on_one_screen(self):
+    def test_the_answer_and_the_drill_fit_on_one_screen(self):
         home = Home(self)
         shown = on_terminal([ROOT / "deploy/quickstart", "--scripted", "--no-install",
                              "--bin", self.programs, "--port-base", home.base], home.variables, "/")
@@ -110,7 +113,8 @@ class Quickstart(WithScript):
         self.assertRegex(screen, r"(?s)chosen in 1908.*── .*scripted.*has lost.*Canberra")
         (proof,) = re.findall(r"~/(\S+)", screen)
         home.run("verify", *home.path.glob(proof))
-        steps = re.findall(r"(?m)^  ((?:export|decentctl) .*)", screen)
+        steps = re.findall(r"(?m)^.{12}((?:export|decentctl) .*)", shown.raw.partition("── ")[0])
+        steps = [step.strip() for step in (steps[-1], steps[0], steps[-2])]  # PATH, ask and stop
         subprocess.run(["bash", "-ec", "\n".join(steps)], env=home.variables, check=True,
                        stdin=subprocess.DEVNULL, capture_output=True)
         self.assertEqual(home.daemons(), set())

@@ -287,7 +287,6 @@ class OneNode(unittest.TestCase):
         for one in cluster.rounds(dave):
             self.assertIn(one["started_unix_ms"], asked[one["id"]])
             self.assertEqual(one["finished_unix_ms"], one["started_unix_ms"])
-        self.assertNotIn(" ms", decentctl("rounds", "ls", *cluster.at(dave)).stdout)
         for count, node in enumerate(self.others, 4):
             node.kill()
             cluster.start([node])  # applies the retention

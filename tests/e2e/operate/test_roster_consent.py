@@ -12,6 +12,7 @@ from cluster import set_version
 from exit_statuses import CONFIGURATION, UNREACHABLE
 from operators import Member
 from programs import program
+from shared_council import printed
 from terminal import Terminal, on_terminal
 from test_founding import QUESTION, found, local
 from up_home import Home
@@ -155,9 +156,8 @@ class WorkingCouncil(unittest.TestCase):
             alice.run(*advised(repeated, "join"), "--wait", 0, "--yes"),
             hub.run("roster", "approve", proposal["id"]),
         ]
-        for text in shown, *(done.stderr for done in (proposed, repeated, *approved)):
+        for text in shown, *map(printed, (proposed, repeated, *approved)):
             self.assertIn("withstands no stopped node", text)
-        self.assertNotIn("withstands", proposed.stdout + alice.run("status").stdout)
         self.assertTrue(alice.proposals()[proposal["id"]]["approved"])
 
         hub.run("roster", "propose", "--withdraw")

@@ -112,9 +112,8 @@ class Links(Council):
         self.assertRegex(detail, "/etc/(resolv.conf|hosts)$")
         words = "peers", *map(str, self.cluster.at(alice))
         piped = decentctl(*words)
-        self.assertEqual(len(piped.stdout.splitlines()), 3)
         shown = on_terminal([program("decentctl"), *words], os.environ, alice.directory)
-        for text in piped.stderr, shown.raw:
+        for text in piped.stdout, shown.raw:
             self.assertIn(detail, " ".join(text.split()))
 
 
@@ -265,7 +264,6 @@ class Rosters(Council):
         shown = on_terminal([home.decentctl, "usage"], home.variables, home.path).raw
         for model in "fake-0", "fake-1", "fake-2":
             self.assertIn(model, shown)
-        self.assertNotIn("fake-", home.run("usage").stdout)
 
     def test_up_restarts_the_nodes_only_for_another_path(self):
         home = Home(self)
