@@ -95,15 +95,16 @@ Submission SubmitPatiently(const Asker& asker, const Envelope& query, const Roun
 
 FetchFailure Refusal(const Submission& submitted) {
   bool reached = false, limited = false;
-  absl::Status no_quorum;  // names the missing members, so the nodes' addresses add nothing
+  // Its error names the missing members, so the other nodes' errors add nothing.
+  std::optional<FetchFailure> no_quorum;
   for (const auto& [address, status] : submitted.refusals) {
     reached |= !IsUnreachable(status);
     limited |= absl::IsResourceExhausted(status);
-    if (absl::IsAborted(status)) no_quorum.Update(status);
+    if (absl::IsAborted(status)) no_quorum = {FetchFailure::Kind::kRefused, status, address};
   }
   const std::string reasons = JoinReasons(submitted.refusals);
   if (!reached) return {FetchFailure::Kind::kUnreachable, absl::UnavailableError(reasons)};
-  if (!no_quorum.ok() && !limited) return {FetchFailure::Kind::kRefused, no_quorum};
+  if (no_quorum && !limited) return *no_quorum;
   return {FetchFailure::Kind::kRefused,
           limited ? absl::ResourceExhaustedError(reasons) : absl::FailedPreconditionError(reasons)};
 }

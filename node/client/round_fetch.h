@@ -27,6 +27,7 @@ struct FetchFailure {
   };
   Kind kind = Kind::kNotThere;
   absl::Status status;  // lists each node and its problem
+  std::string node{};  // the address of a node that lacks a quorum
 };
 
 // Asks the nodes in turn, beginning with `first`, for the round's bundle, and verifies it. If a bundle is

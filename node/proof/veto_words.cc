@@ -31,7 +31,6 @@ std::string WhyVetoed(const CheckedBundle& proof) {
     return "most members give another result, and a persuasive answer can mislead the judges.";
   }
   const size_t winner = WinnerIn(*proof.aggregate);
-  if (const std::string split = SplitOfJudges(proof); !split.empty()) return split + ".";
   if (AcceptanceByReaders(proof, winner) == Acceptance::kRejected) return "the judges reject it.";
   if (!JudgesSkipping(proof, winner).empty()) {
     return "at least one judge did not read it because of its length, and too few accept it.";

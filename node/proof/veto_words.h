@@ -1,4 +1,4 @@
-// The cause of a round's veto, for errors and reports. Pure.
+// The cause of a round's veto or rejection, for errors and reports. Pure.
 #pragma once
 
 #include <string>

@@ -168,10 +168,6 @@ std::string EstimatedPrice(const OnlineSetup& setup, const Query& query) {
                 AsksPlan(setup, query) ? " and calls in your plan" : "");
 }
 
-std::string SumOn(const Screen&, double usd) {
-  return FormatUsd(usd);
-}
-
 void WarnOfNodes(const Context& context, const std::set<std::string>& warnings) {
   for (const std::string& warning : warnings) context.Warn(Shorten(PrintableLine(warning), 1000));
 }

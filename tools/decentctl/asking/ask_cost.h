@@ -30,9 +30,6 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
 // "about $0.042" for the whole query. Empty if the nodes know no price.
 std::string EstimatedPrice(const OnlineSetup& setup, const Query& query);
 
-// "$0.42" on a terminal, and "0.4219 USD" for programs.
-std::string SumOn(const Screen& screen, double usd);
-
 // Prints the warnings with which nodes have accepted questions.
 void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);
 

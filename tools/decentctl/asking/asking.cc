@@ -272,9 +272,11 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
       return {ExitCode::kProofInvalid, reason};
     case FetchFailure::Kind::kRefused:
       if (absl::IsAborted(failure.status)) {  // no quorum
-        return {
-            ExitCode::kRefused,
-            Concat(reason, "\n  To see how to start them, run: ", invocation.Advised("status"))};
+        const std::string start = up::CommandToStart(failure.node, invocation);
+        if (!start.empty())
+          return {ExitCode::kRefused, reason + "\n  To start the council, run " + start};
+        return {ExitCode::kRefused,
+                reason + "\n  To see the nodes, run " + invocation.Advised("status")};
       }
       return {ExitCode::kRefused, "the nodes rejected the question: " + reason};
     case FetchFailure::Kind::kKeyRejected:

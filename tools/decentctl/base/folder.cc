@@ -81,23 +81,41 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
 }
 
-std::string WithAdviceToStart(const std::string& error, const Invocation& invocation) {
-  if (ContainsAny(error, {kTlsFailure})) return error;
-  // Two councils that never run together can have equal addresses.
+namespace {
+
+// Two councils that never run together can have equal addresses.
+fs::path MeantFolder(const Invocation& invocation) {
   const std::string typed = invocation.NamedFolder();
   const fs::path named = FolderNamedBy(typed.empty() ? fs::path() : ClientFileIn(typed));
-  const fs::path folder = named.empty() ? LastFolder() : named;
+  return named.empty() ? LastFolder() : named;
+}
+
+std::vector<std::string> NodesOfFolder(const fs::path& folder) {
   const auto client = LoadClientConfig(ClientFileIn(folder));
-  const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
-  if (folder.empty() || !client.ok() || std::ranges::none_of(client->config.nodes, is_named)) {
+  return folder.empty() || !client.ok() ? std::vector<std::string>() : client->config.nodes;
+}
+
+}  // namespace
+
+std::string CommandToStart(const std::string& text, const Invocation& invocation) {
+  const fs::path folder = MeantFolder(invocation);
+  const auto is_named = [&](const std::string& node) { return ContainsAny(text, {node}); };
+  if (std::ranges::none_of(NodesOfFolder(folder), is_named)) return "";
+  return CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder);
+}
+
+std::string WithAdviceToStart(const std::string& error, const Invocation& invocation) {
+  if (ContainsAny(error, {kTlsFailure})) return error;
+  const std::string command = CommandToStart(error, invocation);
+  if (command.empty()) {
     return error + "\n  Check that the node runs, and its address in --node or client.yaml";
   }
   // The nodes of one machine stop together, and each has a long error of its own.
-  const std::vector<std::string>& nodes = client->config.nodes;
+  const std::vector<std::string> nodes = NodesOfFolder(MeantFolder(invocation));
+  const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
   const bool brief = nodes.size() > 1 && std::ranges::all_of(nodes, is_named);
   return Concat(brief ? "no node of the council is reachable" : error,
-                "\n  To start the council, run ",
-                CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder));
+                "\n  To start the council, run ", command);
 }
 
 }  // namespace decentd::up

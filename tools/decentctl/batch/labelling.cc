@@ -10,11 +10,24 @@
 #include "node/codec/peer_codec.h"
 #include "node/json/exact_json.h"
 #include "node/report/disagreement.h"
+#include "node/report/summary.h"
+#include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd::evaluation {
 namespace {
+
+// Each judge that objects, and the differing fields of JSON.
+std::string ObjectionsInCell(const RoundReport& report) {
+  const MemberNames names(report);
+  std::vector<std::string> parts;
+  for (const JudgeRemark& one : report.confidence.objections) {
+    parts.push_back(PrintableLine(RemarkInWords(one, names)));
+  }
+  const std::string fields = DifferingFieldsInWords(report.confidence.fields);
+  if (!fields.empty()) parts.push_back(PrintableLine(fields));
+  return Join(parts, "; ");
+}
 
 constexpr size_t kMaxRowErrorBytes = 600;
 
@@ -176,7 +189,7 @@ absl::StatusOr<Job::Symptom> Labelling::Accept(size_t item, const InquiryResult&
           .error = error};
   if (!result.confidence.objections.empty() || !result.confidence.fields.empty()) {
     const RoundReport report = ReportOf(result);
-    kept.objections = Join(ObjectionLines(report, MemberNames(report)), "; ");
+    kept.objections = ObjectionsInCell(report);
   }
   spooled_ += std::ssize(end);
   return symptom;

@@ -90,12 +90,9 @@ void AppendMarkdownRows(std::vector<std::string>& rows, MarkdownLine line, bool 
   if (line.bullet && !keeps_marks) rows[first].replace(*line.bullet, 1, Symbol("•", "-"));
 }
 
-struct AnswerLayout {
-  std::vector<std::string> rows{};  // with the codes of styles
-  bool only_prose = true;
-};
-
-AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled, bool tables) {
+// The rows have the codes of styles.
+std::vector<std::string> LayOutAnswer(std::string_view text, size_t columns, bool styled,
+                                      bool tables) {
   std::string printable = PrintableText(text);
   printable.erase(printable.find_last_not_of(" \t\n") + 1);
   printable.erase(0, printable.find_first_not_of('\n'));
@@ -104,58 +101,58 @@ AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled, bo
   const std::vector<MarkdownLine> marked =
       styled ? MarkdownLines(printable) : std::vector<MarkdownLine>();
   const bool keeps_marks = styled && HasUnfencedCode(lines, marked);
-  AnswerLayout layout;
+  std::vector<std::string> rows;
   DisplayedFormula formula;
   for (size_t i = 0; i < lines.size(); ++i) {
     const bool is_prose = IsProse(lines[i]);
     if (!FenceOf(lines[i]).empty()) {
-      layout.only_prose = false;
-      i += AppendCodeRows(layout.rows, std::span(lines).subspan(i)) - 1;
+      i += AppendCodeRows(rows, std::span(lines).subspan(i)) - 1;
     } else if (formula.Has(lines[i])) {  // its "-" and "*" are signs
-      layout.only_prose &= lines.size() == 1;
-      AppendProseRows(layout.rows, lines[i], columns);
+      AppendProseRows(rows, lines[i], columns);
     } else if (const DrawnTable table =
                    tables ? DrawTable(std::span(lines).subspan(i), columns, styled) : DrawnTable();
                table.lines > 0) {
-      layout.rows.insert(layout.rows.end(), table.rows.begin(), table.rows.end());
+      rows.insert(rows.end(), table.rows.begin(), table.rows.end());
       i += table.lines - 1;
     } else if (styled && (is_prose || IsStructure(marked[i]))) {
-      AppendMarkdownRows(layout.rows, marked[i], keeps_marks, is_prose, columns);
+      AppendMarkdownRows(rows, marked[i], keeps_marks, is_prose, columns);
     } else if (is_prose) {
-      AppendProseRows(layout.rows, lines[i], columns);
+      AppendProseRows(rows, lines[i], columns);
     } else {
-      layout.only_prose &= IsBlank(lines[i]) || lines.size() == 1;
-      layout.rows.emplace_back(lines[i]);
+      rows.emplace_back(lines[i]);
       // A script without a fence can quote a table.
       tables &= !ContainsAny(lines[i], {"<<", R"(""")", "'''"});
     }
   }
-  return layout;
+  return rows;
 }
 
 }  // namespace
 
-std::string AnswerText(std::string_view text, const Screen& screen, bool /*among_rows*/) {
+std::string AnswerText(std::string_view text, const Screen& screen) {
   if (IsBlank(text)) return "";
   if (!screen.terminal) {
     const std::string printable = PrintableText(text);
     return printable.ends_with('\n') ? printable : printable + "\n";
   }
   std::vector<std::string> rows =
-      LayOutAnswer(text, ProseColumns(screen), screen.color, /*tables=*/screen.width > 0).rows;
+      LayOutAnswer(text, ProseColumns(screen), screen.color, /*tables=*/screen.width > 0);
   PaintRows(rows);
   return Join(rows, "\n") + "\n";
 }
 
-bool IsOnlyProse(std::string_view text) {
-  return !ContainsAny(Trim(text), {"  ", "\t"}) &&
-         LayOutAnswer(text, kMinProseColumns, /*styled=*/false, /*tables=*/false).only_prose;
+std::string AnswerAndCalls(const Answer& answer, const Screen& screen) {
+  std::string text = AnswerText(answer.text, screen);
+  for (const ToolCall& call : answer.tool_calls) {
+    text += AnswerText(Concat("calls ", call.name, " ", call.arguments), Screen());
+  }
+  return text;
 }
 
 std::vector<std::string> FittedRows(std::string_view text, size_t columns, bool styled) {
   const Screen narrow{.terminal = true, .width = columns + 1};
   std::vector<std::string> rows;
-  for (std::string& row : LayOutAnswer(text, columns, styled, /*tables=*/true).rows) {
+  for (std::string& row : LayOutAnswer(text, columns, styled, /*tables=*/true)) {
     if (FitsColumns(row, columns)) {
       rows.push_back(std::move(row));
       continue;

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/core/message.h"
 #include "tools/decentctl/view/screen.h"
 
 namespace decentd {
@@ -13,10 +14,10 @@ namespace decentd {
 // Replaces control characters, and ends with a line break unless the text is blank. A terminal also
 // gets its prose broken at spaces outside of inline code, and its tables drawn. With colours, it
 // shows headings, lists and emphasis. Code keeps its columns, its tabs and its long lines.
-std::string AnswerText(std::string_view text, const Screen& screen, bool among_rows = false);
+std::string AnswerText(std::string_view text, const Screen& screen);
 
-// Whether the text would lose no meaning on one line.
-bool IsOnlyProse(std::string_view text);
+// The text, and then one line for each tool call, whose arguments are no Markdown.
+std::string AnswerAndCalls(const Answer& answer, const Screen& screen);
 
 // The rows of AnswerText for a picture that is redrawn, so code is broken too. REQUIRES: at least
 // 24 columns.

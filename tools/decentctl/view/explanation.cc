@@ -226,15 +226,6 @@ std::string ExcerptOf(Answer answer) {
   return Shorten(PrintableLine(TextWithCalls(answer)), kExcerptColumns);
 }
 
-std::string AnswerAndCalls(const Answer& answer, const Screen& screen, bool among_rows) {
-  std::string text = AnswerText(answer.text, screen, among_rows && !IsBlank(answer.text));
-  for (const ToolCall& call : answer.tool_calls) {
-    Append(text, "Call, not executed:\n",
-           AnswerText(PrintableLine(call.name) + " " + call.arguments, screen, among_rows));
-  }
-  return text;
-}
-
 std::string DescribeObjection(const JudgeObjection& objection, const MemberNames& names) {
   // The text begins with the judge's name.
   return Concat(names(objection.judge), objection.text.substr(objection.judge.size()),

@@ -14,8 +14,6 @@ namespace decentd {
 
 // The calls of an answer, or else the beginning of its text, on one line.
 std::string ExcerptOf(Answer answer);
-// AnswerText for a terminal. The heading of a call stands outside, so a text cannot imitate it.
-std::string AnswerAndCalls(const Answer& answer, const Screen& screen, bool among_rows = false);
 std::string DescribeObjection(const JudgeObjection& objection, const MemberNames& names);
 
 // The level of the winner's tool calls. If they are withheld, also the cause and all proposals.

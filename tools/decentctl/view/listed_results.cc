@@ -9,6 +9,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/quoted_text.h"
 #include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -31,8 +32,8 @@ std::string ProposedCalls(const RoundReport& report, const Screen& screen) {
     Answer calls = *result.answer;
     if (!calls.tool_calls.empty()) calls.text.clear();
     text += screen.Indented(Concat("Proposed by ", names.List(result.members), ":"), 0);
-    text += calls.tool_calls.empty() ? screen.Indented(ExcerptOf(calls))
-                                     : AnswerAndCalls(calls, screen);
+    text +=
+        calls.tool_calls.empty() ? screen.Indented(ExcerptOf(calls)) : QuotedAnswer(calls, screen);
   }
   const auto objections = ObjectionsOf(report.proof, *report.delivery.assurance);
   for (const JudgeObjection& one : objections) {

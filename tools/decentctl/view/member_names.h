@@ -48,10 +48,4 @@ class MemberNames {
   std::map<std::string, Label> labels_;  // by member
 };
 
-// Models on a terminal, and members' names for programs. `source`: a roster or a report.
-template <class Source>
-MemberNames NamesOn(const Screen& screen, const Source& source) {
-  return screen.terminal ? MemberNames(source) : MemberNames();
-}
-
 }  // namespace decentd

@@ -7,8 +7,8 @@
 #include "node/core/check.h"
 #include "node/report/unconfirmed_answer.h"
 #include "node/text/text.h"
-#include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/quoted_text.h"
 #include "tools/decentctl/view/short_report.h"
 #include "tools/decentctl/view/summary_view.h"
 
@@ -53,7 +53,7 @@ std::string ReportOfProposal(const RoundReport& second, const UnconfirmedAnswer&
                    {"Accept", invocation.Advised("ask --accept " + id)}};
   const std::string above =
       screen.Entry("! ", "The first answer stays, unless you accept this proposal:");
-  return Concat(screen.Striking(std::string(Trim(above))), "\n\n", AnswerAndCalls(answer, screen),
+  return Concat(screen.Striking(std::string(Trim(above))), "\n\n", QuotedAnswer(answer, screen),
                 "\n", SummaryText(std::move(summary), screen));
 }
 

@@ -8,6 +8,7 @@
 #include <span>
 
 #include "node/core/aggregate/support.h"
+#include "node/proof/facts.h"
 #include "node/report/board.h"
 #include "node/report/check_report.h"
 #include "node/text/text.h"
@@ -42,6 +43,10 @@ JudgesFindings FindingsOfJudges(const RoundReport& report) {
     found.objections = report.confidence.objections;
     if (const auto board = BoardOf(report)) found.accepting = board->other_judges.size();
     if (summary->remark) found.remarks = {*summary->remark};
+    if (found.objections.empty() && found.remarks.empty() && VetoOf(report.proof) != Veto::kNone) {
+      found.remarks = ScoresOfAnswer(report.proof, WinnerIn(*report.proof.aggregate));
+      std::ranges::stable_sort(found.remarks, {}, &JudgeRemark::points);
+    }
     found.results = summary->other_results;
   }
   return found;

@@ -40,13 +40,6 @@ bool DeliversAnswer(const AskOptions& options, const RoundReport& report) {
          PassesGate(report.proof, WinnerIn(*report.proof.aggregate), options.min_score.value());
 }
 
-// The arguments of a call are no Markdown.
-std::string AnswerOnScreen(Answer answer, bool has_text, const Screen& screen) {
-  const std::string text = has_text ? "" : AnswerText(answer.text, screen);
-  answer.text.clear();
-  return text + AnswerText(TextWithCalls(answer), Screen());
-}
-
 // The answer can be a patch, so a program gets its exact bytes.
 std::string QuietAnswer(const Context& context, const AskOptions& options,
                         const RoundReport& report) {
@@ -134,7 +127,9 @@ void PrintForPerson(const Context& context, const AskOptions& options, const Ans
   bool has_text = answered.has_text;
   if (!has_report && !is_withheld && DeliversAnswer(options, report)) {
     if (report.confidence.level == ConfidenceLevel::kRejected) out << WarningAbove(report, screen);
-    context.out << AnswerOnScreen(report.delivery.reply, has_text, context.screen) << std::flush;
+    Answer rest = report.delivery.reply;
+    if (has_text) rest.text.clear();
+    context.out << AnswerAndCalls(rest, context.screen) << std::flush;
     has_text = true;
   } else if (!is_check || options.details) {
     const std::string answers = DescribeAnswers(report, screen, has_text);

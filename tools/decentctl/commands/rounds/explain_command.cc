@@ -7,6 +7,7 @@
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/rounds/known_checks.h"
 #include "tools/decentctl/hook/call_report.h"
+#include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/short_report.h"
