@@ -81,6 +81,8 @@ def decentctl(*arguments, expect=0, timeout=PATIENCE_SECONDS, **options):
     """Runs decentctl, and returns the finished process with text output. `expect` is the exit
     status, or None for any."""
     command = [*capped("decentctl"), *map(str, arguments)]
+    if "input" not in options:
+        options.setdefault("stdin", subprocess.DEVNULL)  # `ask` would read the runner's input
     done = subprocess.run(command, capture_output=True, text=True, timeout=timeout, check=False,
                           env=environment(), **options)
     if expect is not None and done.returncode != expect:

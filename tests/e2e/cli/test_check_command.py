@@ -267,7 +267,7 @@ class Clinic(unittest.TestCase):
 
         shown = self.check_file(WRONG, "--members", "llama,gpt").stdout
         self.assert_no_call("ask", "-c", "fix that", expect=ERROR)
-        self.home.run(*shlex.split(re.search(r"decentctl (ask -c .*)", shown)[1]))
+        self.home.run(*shlex.split(re.search(r"decentctl (ask -c [^·\n]*)", shown)[1]))
         self.assertEqual({node for node, _ in self.models.requests}, {0})
 
     def test_the_whole_council_s_answer_needs_no_consent_and_gets_no_offer(self):
@@ -288,7 +288,7 @@ class Clinic(unittest.TestCase):
             self.models.fail(node, JUDGE, "no credit")
         shown = self.terminal("check").finish()
         self.assertEqual(shown.status, FAILED)
-        self.assertRegex(shown.text, r"(?s)not checked.*no\s+credit")
+        self.assertRegex(shown.text, r"(?s)no\s+credit.*not checked")
         self.models.recover()
         calls, texts = self.follow()
         self.assertEqual({node for node, _ in calls}, {0})
@@ -298,7 +298,7 @@ class Clinic(unittest.TestCase):
     def test_a_choice_repeats_a_check_and_replaces_its_findings(self):
         self.begin()
         self.models.fail(2, ANSWER, "no credit")
-        self.assertIn("no credit", self.check("-m", "decent").stdout)
+        self.assertIn("no credit", self.check("-m", "decent").stderr)
         self.models.recover()
         self.assert_no_call("check", expect=USAGE)
         again = json.loads(self.check("-m", "decent", "--json").stdout)["check"]

@@ -20,6 +20,7 @@ from exit_statuses import (
     LOW_CONFIDENCE,
     NOT_AUTHENTICATED,
     NOT_FOUND,
+    REFUSED,
     UNREACHABLE,
     USAGE,
     WITHHELD,
@@ -179,7 +180,7 @@ class WithCouncil(unittest.TestCase):
             self.answer(text)
             for command in ["ask", "Q?"], ["explain", "--answer", "1"]:
                 rows = self.shown(*command, NO_COLOR="1").raw.replace("\r\n", "\n")
-                copied = rows[rows.index("\ncat") : rows.rindex("7)'") + 3]
+                copied = rows[("\n" + rows).index("\ncat") : rows.rindex("7)'") + 3]
                 done = subprocess.run(["sh", "-c", copied], capture_output=True, text=True)
                 self.assertEqual(done.stdout, f"{address}\n42\n")
 
@@ -348,6 +349,11 @@ class WithCouncil(unittest.TestCase):
             self.assertIn("decentctl up", shown.raw)
         self.assertLess(self.shown("peers").width, COLUMNS)
         self.assertRegex(self.shown("ask", "Q?").text, "(?m)no answer from fake-1$")
+        os.kill(int((self.home.council / "run/node3.pid").read_text().split()[0]), signal.SIGKILL)
+        wait_until(lambda: self.home.json("status")["nodes"][0]["reachable"] == 2, "two nodes")
+        error = self.home.run("ask", "Q?", "--timeout", "2s", expect=REFUSED).stderr
+        self.assertRegex(error, r"(?s)bob, carol.*decentctl up")
+        self.assertNotIn("http://", error)
 
     def test_verify_begins_with_its_verdict_and_shows_each_message(self):
         self.answer("Canberra." + " It lies inland." * 9)

@@ -121,8 +121,8 @@ class WithFourJudges(unittest.TestCase):
         cluster.let_clients_ask()
         cluster.start()
         models.play([("In 1648.", "1648", 18)] * 4, {0: 3, 1: 3})
-        done = decentctl("ask", "Q?", "--wait-for-all", *cluster.at(), expect=LOW_CONFIDENCE)
-        self.assertEqual(done.stderr.count("judges are split, 2 against 2"), 3, done.stderr)
+        done = decentctl("ask", "Q?", "--wait-for-all", *cluster.at())
+        self.assertIn("── rejected · the judges are split, 2 against 2", done.stderr)
         self.assertNotIn("judges reject", done.stderr)
 
 

@@ -436,7 +436,7 @@ class Cancelling(Council):
         self.wait_running(1)
         self.check_continues(self.running(calls=1))
         terminal.finish()
-        self.assertEqual([call.kind for call in self.models.calls], [ANSWER, JUDGE])
+        self.assertEqual([call.kind for call in self.models.calls], [ANSWER])
 
     def test_ctrl_c_in_evaluate(self):
         command = "evaluate", "--answer-column=right"
@@ -456,7 +456,7 @@ class Cancelling(Council):
     def check_paid_row_finishes(self, terminal, words):
         self.models.stall_if(lambda call: False)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
-        self.assertEqual([call.kind for call in self.models.calls], [ANSWER, JUDGE])
+        self.assertEqual([call.kind for call in self.models.calls], [ANSWER])
         self.assertEqual(self.terminal(*words).finish().status, 0)
         self.assertCountEqual(self.models.asked(r"Row(\d)"), "012345")
 

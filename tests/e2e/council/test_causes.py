@@ -47,7 +47,7 @@ class Causes(SharedCluster):
 
         shown = decentctl_json("rounds", "show", round_id, *self.cluster.at(None), expect=FAILED)
         self.assertEqual(shown["causes"], causes)
-        for command in ("ask", "What is 17 + 25?"), ("rounds", "show", round_id):
+        for command in ("ask", "What is 17 + 25?", "--details"), ("rounds", "show", round_id):
             shown = decentctl(*command, *self.cluster.at(None), expect=FAILED).stdout
             self.check_one_cause([line for line in shown.splitlines() if CAUSE in line])
 

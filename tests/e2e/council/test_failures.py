@@ -170,7 +170,7 @@ class AdviceAfterUp(unittest.TestCase):
         self.home.servers[2].fail(2, ANSWER, status=401)
         wait_until(lambda: self.home.json("status")["nodes"][0]["reachable"] == 3, "it is noticed")
         waited = self.home.run("ask", "Why?", "-q", "--timeout", "5s", expect=TIMED_OUT)
-        self.assertRegex(waited.stderr, "warning: .*bob.*unreachable")
+        self.assertRegex(waited.stderr, "warning: fake-1: .*offline")
 
         node = self.folder / "nodes/node2"
         self.home.run("up", "--dir", node, "scripted", expect=CONFIGURATION)

@@ -234,7 +234,7 @@ class BusyModels(test_cancel.Council):
             self.models.reset()
             self.models.answer_with(1, "yes")
             self.piped(*words, "--members=bob").communicate()
-            self.assertEqual([call.kind for call in self.models.calls], [ANSWER, JUDGE], words)
+            self.assertEqual([call.kind for call in self.models.calls], [ANSWER], words)
 
 
 if __name__ == "__main__":

@@ -112,7 +112,7 @@ class Choice(SharedCluster):
         chosen = [one for one in listed if ":" in one]
         self.assertEqual(len(chosen), len(self.cluster.nodes))
         self.assertIn("decent-solo:two/big", chosen)
-        self.assertEqual(self.cluster.call("GET", "/v1/models/decent:two/big")[0], 200)
+        self.assertEqual(self.cluster.call("GET", "/v1/models/decent:carol")[0], 200)
         self.assertEqual(self.cluster.call("GET", "/v1/models/decent:bob,carol")[0], 200)
         self.assertEqual(self.cluster.call("GET", "/v1/models/decent:nobody")[0], 404)
         nodes = self.cluster.call("GET", "/v1/nodes")[2]

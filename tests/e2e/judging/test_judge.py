@@ -47,7 +47,7 @@ class Judge(SharedCluster):
         self.assertEqual(done.stdout.strip(), ANSWERS[1])
 
     def test_the_text_says_where_the_answers_come_from(self):
-        shown = self.judge(*(f"--answer={answer}" for answer in ANSWERS)).stdout
+        shown = self.judge(*(f"--answer={answer}" for answer in ANSWERS), "--details").stdout
         self.assertRegex(shown, r"Answers +3 from the client")
 
     def test_the_exit_status_is_a_gate(self):

@@ -1,5 +1,6 @@
 """Judges that only rank show no objection, rejection or rival result in any front end."""
 
+import dataclasses
 import unittest
 
 from exit_statuses import LOW_CONFIDENCE
@@ -63,9 +64,10 @@ class AllRank(Council):
         self.models.texts = ["The capital of France is Paris, on the Seine."] * 3 + [RIGHT[1]]
         command = [program("decentctl"), "ask", QUESTION, *self.cluster.at()]
         with Terminal(command, environment(), "/", columns=60) as terminal:
-            shown = terminal.finish()
+            shown = dataclasses.replace(terminal.finish(), columns=200)
         self.assertIn("3 of 4", shown.text)
-        self.assertLess(shown.width, 60, shown.text)
+        before_commands = shown.text.partition("More: ")[0]
+        self.assertLess(max(map(len, before_commands.splitlines())), 60, shown.text)
 
     def test_a_minimum_withholds_an_unchecked_answer(self):
         self.models.texts = RIGHT

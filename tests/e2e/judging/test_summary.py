@@ -32,16 +32,16 @@ class Summary(PagesCouncil):
         for command in ASK, (*ASK, "--quiet"), (*ASK, "--details"), ["verify"]:
             screen = joined(self.last_screen(*command))
             for objection in summary["objections"]:
-                self.assertIn(objection["reason"], screen, command)
+                self.assertIn(objection["reason"][:60], screen, command)
         self.assertIn("4 objections", joined(self.last_screen("explain")))
         screen = joined(self.last_screen(*ASK))
-        self.assertIn(summary["headline"], screen)
+        self.assertIn(summary["headline"].replace(": ", " · ", 1), screen)
         self.assertNotRegex(screen, r"\*\*|##")
+        self.assertIn(others[0]["result"][:12], screen)
+        self.assertIn("2 more judges object. 1 more result was rejected.", screen)
         for one in others:
             self.assertNotIn(one["remark"]["agent"], one["agents"])
-            self.assertIn(one["remark"]["reason"][:16], screen)
             self.assertEqual(one["noted_by"], one["remark"]["agent"])
-            self.assertIn(one["result"], screen)
 
     def test_only_a_long_answer_gets_the_median_reason(self):
         self.models.points, self.models.results = [19, 15, 15, 15], "aaaa"
