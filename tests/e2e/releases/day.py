@@ -141,7 +141,9 @@ COMMANDS = {
     "members": Run("members --json"),
     "usage": Run("usage --json"),
     "ask_exact_bytes": Run(f"ask -q {PAIR} '#bytes'", given=writes("Grüße\t\x1b[1m **2**\n\nEnd")),
-    "ask_member": Run("ask -q -m bob 'My #secret?' --save alone", given=writes("No idea.")),
+    "ask_member": Run(
+        "ask -q -m bob 'My #secret?' --save alone --min-confidence low", given=writes("No idea.")
+    ),
     "replay_member": Run("replay alone --rule krum --json"),
     "follow_member": Run("ask -c 'More of the #private?' --json"),
     "follow_round": Run("ask -q --continue-from $ask.id --members alice,carol 'Its #river?'"),
