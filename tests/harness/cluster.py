@@ -36,7 +36,7 @@ def version_in(roster):
 
 
 def set_version(roster, version):
-    """Gives a roster file an older version, and the default rule of that version."""
+    """Gives a roster file this version, and the default rule of an older one."""
     text = re.sub(r"(?m)^version: \d+", f"version: {version}", roster.read_text())
     if version < 4:
         text = text.replace("rule: members_first", "rule: guarded_duels" if version == 3 else "rule: duels")

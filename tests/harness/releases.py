@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import tarfile
 
-from cluster import Cluster, set_deadlines
+from cluster import Cluster, set_deadlines, set_version
 from node import NAMES
 from ports import free_ports
 from programs import PATIENCE_SECONDS, ROOT, environment, program, wait_until
@@ -193,7 +193,8 @@ class StoredCouncil(OldCouncil):
 
 
 class StoredSettings(StoredCouncil):
-    """The first n nodes of a stored council, without their databases."""
+    """The first n nodes of a stored council, without their databases, and with the newest roster
+    version."""
 
     def _create(self, models, deadlines):
         super()._create(models, deadlines)
@@ -201,6 +202,7 @@ class StoredSettings(StoredCouncil):
             entry = rf"  - name: {name}\n(    .*\n)+"
             self.roster.write_text(re.sub(entry, "", self.roster.read_text()))
         set_deadlines(self.roster, deadlines)
+        set_version(self.roster, 8)
         for node in self.nodes:
             shutil.copy(self.roster, node.directory / "roster.yaml")
             shutil.rmtree(node.data)

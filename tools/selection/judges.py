@@ -40,7 +40,7 @@ def pairs(rows: list[Json]) -> Iterator[Json]:
 
 def tasks_of(chosen: list[Json]) -> Iterator[Json]:
     """The daemon's judge is a program that saves its task and fails."""
-    with cluster.Cluster([], n=1, version=3) as council:
+    with cluster.Cluster([], n=1) as council:
         task = council.directory / "task.json"
         command = json.dumps(["sh", "-c", 'cat > "$0"; exit 1', str(task)])
         config = council.nodes[0].directory / "node.yaml"
@@ -82,7 +82,7 @@ def written(url: str, task: Json, pair: Json, reasons: bool, order: int) -> Json
     reply = measure.post(f"{url}/v1/chat/completions", request)
     verdict = json.loads(reply["choices"][0]["message"]["content"])
     return {
-        "scores": [sum(verdict[label]) for label in labels],
+        "scores": [verdict[label][-1] for label in labels],  # the overall ones
         "notes": [verdict.get(f"{label}_reason_and_claim") for label in labels],
     }
 
