@@ -26,7 +26,9 @@ constexpr int64_t kDay = 86'400'000, kNow = 20'000 * kDay;
 TestCluster CouncilOf(int n, Rule rule = Rule::kMembersFirst, int version = 4) {
   return TestCluster(n, 1, [&](auto&, RosterParameters& p) {
     p = NewRosterParameters(rule);
-    p.version = std::max(p.version, version);
+    if (rule == Rule::kMembersFirst) return;
+    p.version = version;
+    RaiseVersion({}, p);
   });
 }
 

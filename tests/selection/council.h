@@ -29,6 +29,7 @@ inline Answer Calls(const std::string& commands) {
 
 inline Roster Members(size_t n) {
   RosterParameters parameters = NewRosterParameters(Rule::kGuardedDuels);
+  parameters.version = 3;  // whose sheets have no claims
   parameters.criteria = {"quality"};
   return {1, aggregate::PanelNodes(n, n, aggregate::Roles::kBoth), parameters};
 }

@@ -11,6 +11,7 @@ Roster OlderRoster() { return {1, Members(4).nodes(), aggregate::PanelParameters
 
 TEST(Version3, KeepsItsValuesInTheCanonicalBytes) {
   RosterParameters parameters = NewRosterParameters(Rule::kGuardedDuels);
+  parameters.version = 3;
   parameters.min_call_score = 15;
   std::vector<RosterNode> nodes = Members(4).nodes();
   nodes[0].owner = "Müller GmbH";
@@ -18,7 +19,7 @@ TEST(Version3, KeepsItsValuesInTheCanonicalBytes) {
   ASSERT_TRUE(read);
   EXPECT_EQ(read->parameters().min_call_score, 15u);
   EXPECT_EQ(read->nodes()[0].owner, nodes[0].owner);
-  EXPECT_NE(Roster::Problem(nodes, NewRosterParameters(Rule::kDuels)), "");
+  EXPECT_NE(Roster::Problem(nodes, RosterParameters()), "");
   parameters.version = 1;
   EXPECT_NE(Roster::Problem(Members(4).nodes(), parameters), "");
   for (const char* label : {"\x1B", "\xC2\x9B", "\xE2\x80\xA8", "\xC0\xAF", "\xED\xA0\x80", "\xC3"})

@@ -192,7 +192,7 @@ def parse_options() -> argparse.Namespace:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("new", help="folder of decentd and decentctl, such as build/optimised")
-    parser.add_argument("old", nargs="?", help="folder of the decentd of release 0.6")
+    parser.add_argument("old", nargs="?", help="folder of the decentd of the previous release")
     parser.add_argument("--measures", nargs="+", choices=MEASURES, default=MEASURES)
     parser.add_argument("--sizes", nargs="+", type=int, default=[16, 32], help="default: 16 32")
     parser.add_argument("--old-sizes", nargs="*", type=int, help="default: the same; can be empty")
