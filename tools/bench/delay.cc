@@ -2,7 +2,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "node/config/units.h"
 
 namespace decentd::bench {
 namespace {
@@ -11,8 +10,11 @@ namespace {
 constexpr double kMaxMs = 15'000;
 
 std::optional<double> ParseMs(const std::string& text) {
-  const std::optional<double> ms = ParseMilliseconds(text);
-  return ms <= kMaxMs ? ms : std::nullopt;
+  absl::Duration duration;
+  if (!absl::ParseDuration(text, &duration)) return std::nullopt;
+  const double ms = absl::ToDoubleMilliseconds(duration);
+  if (!(ms >= 0 && ms <= kMaxMs)) return std::nullopt;
+  return ms;
 }
 
 }  // namespace
