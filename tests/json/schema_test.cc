@@ -36,7 +36,7 @@ const json kKeywordCases = R"([
   [{"items": [{"type": "integer"}], "additionalItems": false}, [1], [1, 2]],
   [{"allOf": [{"properties": {"a": {}}}], "unevaluatedProperties": false}, {"a": 1}, {"b": 1}],
   [{"$id": "urn:a", "$defs": {"a b": {"maximum": 1}}, "$ref": "#/$defs/a%20b"}, 1, 2],
-  [{"$defs": {"50%off": {"maximum": 1}}, "$ref": "#/$defs/50%off"}, 1, 2]
+  [{"$id": "urn:b", "$defs": {"50%off": {"maximum": 1}}, "$ref": "#/$defs/50%off"}, 1, 2]
 ])"_json;
 
 TEST(SchemaKeywords, SeparateValidFromInvalidValues) {
