@@ -81,7 +81,8 @@ class Refusal(unittest.TestCase):
             ("evaluate", table),
         ]:
             with self.subTest(command):
-                done = decentctl(*command, *self.cluster.at(), input=DIFF, expect=REFUSED)
+                piped = DIFF if command[0] == "review" else ""
+                done = decentctl(*command, *self.cluster.at(), input=piped, expect=REFUSED)
                 self.check_advice(done.stderr)
         without_roster = "ask", "Why?", "--node", self.cluster.nodes[0].http
         self.check_advice(decentctl(*without_roster, expect=REFUSED).stderr)
