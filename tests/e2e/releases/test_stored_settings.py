@@ -12,6 +12,7 @@ from http_cluster import CHAT, HttpClient, question
 from programs import wait_until
 from releases import PRESENT, WITH_GRPC, StoredSettings, edit
 from team_keys import KeyClient, access
+from up_home import Home
 
 
 class Settings(unittest.TestCase):
@@ -94,6 +95,18 @@ class Settings(unittest.TestCase):
         self.assertEqual(get(f"http://{self.alice.http}/v1/rounds")[0], 400)
         access(self.alice, "add", "me", "--out", self.key_file)
         self.ask("--api-key-file", self.key_file)
+
+
+class LocalCouncil(unittest.TestCase):
+    def test_a_node_that_joins_a_restricted_council_needs_a_key_too(self):
+        home = Home(self)
+        home.up("scripted")
+        home.run("down")
+        config = home.council / "nodes/node1/node.yaml"
+        edit(config, "\nhttp:\n", f"\nclients:\n  allowed_keys: [{'ab' * 32}]\n")
+        nodes = home.up("scripted", "scripted")["nodes"]
+        self.assertEqual([get(node["url"] + "/v1/rounds")[0] for node in nodes], [401] * len(nodes))
+        self.assertGreater(len(nodes), 1)
 
 
 if __name__ == "__main__":
