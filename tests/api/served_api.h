@@ -12,6 +12,18 @@
 
 namespace decentd {
 
+// Stands for the daemon's index. It reads only the limit, `after` and the prefix of the id.
+inline absl::StatusOr<FoundRounds> FindByPrefix(Council& council, const RoundFilter& filter) {
+  constexpr size_t kAllRounds = 100'000;
+  absl::StatusOr<std::vector<RoundSummary>> rounds = council.ListRounds(kAllRounds, filter.after);
+  if (!rounds.ok()) return rounds.status();
+  std::erase_if(*rounds, [&](const RoundSummary& one) {
+    return !one.id.Hex().starts_with(filter.id_prefix);
+  });
+  if (rounds->size() > filter.limit) rounds->resize(filter.limit);
+  return FoundRounds{*std::move(rounds)};
+}
+
 // `check` and `roster` belong to the caller's cluster.
 inline ApiNode NodeOf(Council& council, QueryCheck check, std::function<Roster()> roster) {
   static MemStore budgets;
@@ -29,6 +41,8 @@ inline ApiNode NodeOf(Council& council, QueryCheck check, std::function<Roster()
           .actions = {},
           .answered = [](const std::string&, const std::string&, int) {},
           .warn = [](const std::string&) {},
+          .find_rounds =
+              [&council](const RoundFilter& filter) { return FindByPrefix(council, filter); },
           .owners = std::make_shared<RoundOwners>(owners, council)};
 }
 
