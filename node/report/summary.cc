@@ -167,6 +167,7 @@ Json RemarkJson(const std::optional<JudgeRemark>& remark) {
 Json OtherResultJson(const OtherResult& other) {
   return {{"agents", other.members},
           {"standing", OrNull(other.standing)},
+          {"score", other.score ? Json(*other.score / 1'000'000) : Json()},
           {"result", OrNull(other.result)},
           {"noted_by", OrNull(other.noted_by)},
           {"remark", RemarkJson(other.remark)}};

@@ -170,8 +170,7 @@ class Board(VerifierTest):
     def check_line(self, line, board, report):
         """The browser's line, against the report of decentctl."""
         confidence, summary, answers = report["confidence"], report["summary"], len(board["rows"])
-        levels = {"judges_reject": "rejected", "good_scores": "not cross-checked"}
-        self.assertRegex(line["level"], f"^{levels.get(confidence['basis'], confidence['level'])}")
+        self.assertRegex(line["level"], f"^{confidence['level']}")
         cause, _, quote = (line["cause"] or "").partition(' "')
         self.assertIn(quote.rpartition('"')[0], summary["headline"])
         if re.search(r"\bagree\b", cause):
@@ -179,6 +178,8 @@ class Board(VerifierTest):
             self.assertEqual((numbers[0], numbers[-1]), (confidence["agreeing"], answers))
         rivals = [name for one in summary["other_results"] for name in one["agents"]]
         self.assertLessEqual(confidence["agreeing"] + len(rivals), answers)
+        standings = {one["standing"] for one in summary["other_results"]}
+        self.assertEqual("reject" in (line["rivals"] or ""), standings == {"rejected"})
         for part, counted_ in ("rivals", rivals), ("objections", confidence["objections"]):
             self.assertEqual(int((line[part] or "0").split()[0]), len(counted_))
         unscored = [one["agent"] for one in board["judges"] if not one["scored"]]

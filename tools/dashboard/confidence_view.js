@@ -57,11 +57,9 @@ export function remarkView(remark, who, author, unit) {
   return remarkOn(author === remark.agent ? 'its own answer' : `${who.text(author)}'s answer`, remark, who, unit);
 }
 
-// An accepted answer has not won.
-const STANDINGS = { accepted: 'judged good' };
-
-export const otherResultView = ({ agents, standing, result, noted_by: judge, remark }, who) => h('li', {},
-  who.all(agents), standing && [', ', h('span', { 'data-standing': standing }, STANDINGS[standing] ?? standing)],
+export const otherResultView = ({ agents, standing, score, result, noted_by: judge, remark }, who) => h('li', {},
+  who.all(agents), Number.isInteger(score) && `, ${score} of 20`,
+  standing === 'rejected' && [', ', h('span', { 'data-standing': standing }, standing)],
   result && [': ', h('q', {}, oneLine(result))], judge && [' according to ', who.judge(judge)],
   remark && h('div', { class: 'remark' }, remarkView(remark, who, agents[0])));
 

@@ -9,7 +9,6 @@ import {
 import { withheldBadge } from './explanation.js';
 import { code, duration, moment, plural, statusBadge } from './format.js';
 import { member } from './names.js';
-import { levelInWords } from './proof/summary_words.js';
 import { RoundList, rowKey } from './round_list.js';
 import { Table } from './table.js';
 
@@ -76,8 +75,7 @@ function confidenceCell(round) {
   const { status, result, confidence, checked } = round;
   if (status !== 'decided') return statusBadge(round);
   if (result?.check) return outcomeBadge(result.check);
-  const isUncompared = confidence?.level === 'medium' && result?.confidence?.basis === 'good_scores';
-  const level = levelBadge(confidence?.level, isUncompared ? levelInWords(result.confidence) : confidence?.level);
+  const level = levelBadge(confidence?.level);
   return checked ? [level, ' ', outcomeBadge(checked)] : level || dash('none');
 }
 

@@ -76,7 +76,8 @@ export function heldResults(round) {
 /** `unquoted`: the judges whose words alone must not name the result. */
 export function otherResultOf(round, best, holders, unquoted = []) {
   const remark = typicalRemark(round, best), agents = holders.map((one) => authorAt(round, one));
-  return { agents, standing: standingOf(round, best), ...briefResult(round, best, remark, unquoted), remark };
+  const score = round.input.sheets.length > 0 ? Math.floor(Number(round.aggregate.shownScores[best]) / 1e6) : null;
+  return { agents, standing: standingOf(round, best), score, ...briefResult(round, best, remark, unquoted), remark };
 }
 
 function otherResultsOf(round) {

@@ -57,7 +57,8 @@ function causeInLine({ basis, agreeing, asked }, { headline, objections }, answe
 function rivalsInWords({ other_results: others }) {
   const count = others.flatMap(({ agents }) => agents).length;
   if (count === 0) return null;
-  return `${count} ${count === 1 ? 'gives' : 'give'} ${others.length === 1 ? 'another result' : 'other results'}`;
+  const rejected = others.every(({ standing }) => standing === 'rejected') ? ', which the judges reject' : '';
+  return `${count} ${count === 1 ? 'gives' : 'give'} ${others.length === 1 ? 'another result' : 'other results'}${rejected}`;
 }
 
 function missingInWords(opening, count, labels, noun) {
