@@ -44,7 +44,7 @@ def measure(cluster: Any, *words: object, restart: bool = False) -> float:
             cluster.nodes[0].stop()
             cluster.start(cluster.nodes[:1])
         before = cpu_seconds(cluster)
-        programs.decentctl(*words, *cluster.at(cluster.nodes[0]))
+        programs.decentctl(*words, *cluster.at(None))
         samples.append(1000 * (cpu_seconds(cluster) - before))
     return statistics.median(samples)
 
