@@ -66,11 +66,11 @@ say_proxy_hint() {
 # answer, 2 if the council agreed that the round failed.
 ask_and_verify() {
   local round bundle status=0 form=()
-  echo "> $1"
+  printf 'Question: %s\n\n' "$1"
   # Each advised command would repeat the flag, which the user's default council does not need.
   [[ $client_config -ef ${XDG_CONFIG_HOME:-$HOME/.config}/decentd/local-council ]] ||
     form=(--config "$client_config")
-  DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --short --id-file "$dir/run/round" \
+  DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --id-file "$dir/run/round" \
     "${form[@]}" -- "$1" </dev/null || status=$?
   # A failed round has a proof too.
   ((status == 0 || status == 2)) ||

@@ -50,7 +50,7 @@ class Quickstart(WithScript):
         shown = on_terminal(
             [ROOT / "deploy/quickstart", "ask", "What is 2 + 2?", "--dir", self.directory],
             {**os.environ, "XDG_CONFIG_HOME": str(self.directory.parent)}, "/")
-        self.assertRegex(shown.text, r"\n── .* scripted")
+        self.assertRegex(shown.text, r"\n── .*confidence")
         self.assertNotRegex(shown.text, r"Outcome|  ok  ")
         status = self.run_it("status")
         for shown in ("alice", "What is 2 + 2?", self.url):
@@ -110,7 +110,7 @@ class Quickstart(WithScript):
                              "--bin", self.programs, "--port-base", home.base], home.variables, "/")
         self.assertEqual(shown.status, 0, shown.text)
         screen = "\n".join(shown.lines[-23:])  # the prompt needs the 24th row
-        self.assertRegex(screen, r"(?s)chosen in 1908.*── .*scripted.*has lost.*Canberra")
+        self.assertRegex(screen, r"(?s)chosen in 1908.*── .*has lost.*Canberra")
         (proof,) = re.findall(r"~/(\S+)", screen)
         home.run("verify", *home.path.glob(proof))
         steps = re.findall(r"(?m)^.{12}((?:export|decentctl) .*)", shown.raw.partition("── ")[0])
