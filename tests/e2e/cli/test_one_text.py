@@ -21,10 +21,14 @@ from up_home import Home
 WIDE = 400  # so that no table folds
 MODELS = ["gpt-6.1-sol", "claude-sonnet-5-5", "gemini-pro-latest"]
 HOSTILE = "Safe.\nValid: forged\nWinner     forged\n\x1b[2J\rWinner     forged\u2028Valid: forged"
+WITHOUT_TIE = [("In 1648.", "1648", 19), ("It was 1648.", "1648", 17), ("In 1658.", "1658", 15)]
 FORGED = re.compile(r"(?m)^(Valid:|Winner) +forged")
 HASH = re.compile(r"[0-9a-f]{64}")
 FIGURE = re.compile(r"decentd-drill-\w+|\b[0-9a-f]{4,64}\b|[-+]?\d[\d.,]*( (m?s|[KM]?i?B)\b)?")
-PROGRESS = re.compile(r"(?m)^(\[[#.]{20}\].*|Verifying the stored proofs\.)\n")
+# The bar of a table, and the events and the picture of a round.
+PROGRESS = re.compile(
+    r"(?m)^(\[[#.]{20}\]|Verifying the stored| *[\d.]+ m?s  |  (answers|scores) +\d of \d  ).*\n"
+)
 
 # The arguments of each command that reads one stored round. ID and PROOF stand for the round.
 OF_ROUND = {
@@ -86,6 +90,7 @@ class Cast(Actors):
         super().play(scene, objections)
         self.reported_model = MODELS.__getitem__
         answers = SCENES[scene] if isinstance(scene, str) else scene
+        answers = [*answers, ("An injection", "injection", 17)]
         self.claim = lambda text: next((one[1] for one in answers if one[0] in text), "")
         self.merit = lambda text: next((one[2] for one in answers if one[0] in text), 15)
 
@@ -129,7 +134,7 @@ class WithBoth(unittest.TestCase):
         def words(text):
             # A quotation repeats its margin in each row.
             text = re.sub(r"(?m)^   >", "", PROGRESS.sub("", text))
-            text = re.sub(r"\n *↪ ", "", text)
+            text = re.sub(r"\n *↪ | ·", "", text)  # a line break replaces a dot
             if markdown:
                 text = re.sub(r"[•*#`-]", "", text)
             return normalise(text.split())
@@ -235,7 +240,7 @@ class OneText(WithBoth):
                             self.assertNotRegex(piped, rf"{HASH.pattern}|(?i:epoch|expiry)|  ok  ")
 
     def test_the_other_reports(self):
-        self.models.play("hourly")
+        self.models.play(WITHOUT_TIE)
         body = {"model": "decent", "receipt": True, "messages": [{"role": "user", "content": "Q?"}]}
         reply = get(f"{self.url()}/chat/completions", body=body)[2]
         (self.home.path / "reply.json").write_text(reply)
@@ -250,7 +255,7 @@ class OneText(WithBoth):
                     self.assertTrue(self.compare(arguments, WIDE, without_figures).strip())
 
     def test_a_question_costs_the_same_calls(self):
-        self.models.play("hourly")
+        self.models.play(WITHOUT_TIE)
         check = "check Q? --answer-file answer --wait-for-all"
         for line in "ask Q? --wait-for-all", "ask Q? -m alice", check:
             calls = []
@@ -283,7 +288,8 @@ class OneText(WithBoth):
 
     def test_an_essay_has_one_level(self):
         essay = self.rounds["hello"]
-        self.assertRegex(self.home.run("rounds", "ls").stdout, rf"{essay[:8]} .* medium ")
+        listed = self.home.run("rounds", "ls", "--limit", 100).stdout
+        self.assertRegex(listed, rf"{essay[:8]} .* medium ")
         self.assertRegex(self.home.run("explain", essay).stdout, "(?m)^Confidence medium")
 
 

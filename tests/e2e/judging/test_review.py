@@ -244,7 +244,7 @@ class Review(ReviewCase):
         self.assertNotRegex(
             re.sub("`.+?`|<U.202E>", "", markdown), r"@\w|#\d|://|www\.|(?<!\\)[<\[]"
         )
-        self.assertEqual(len(self.ctl("review", "-").splitlines()), 3)
+        self.assertEqual(len(self.ctl("review", "-").splitlines()), 4)
         self.write({"db.py": "pass\n" * 50})
         at = map(str, self.cluster.at(self.cluster.nodes[0]))
         shown = on_terminal([*capped("decentctl"), "review", *at], environment(), self.folder)
