@@ -5,7 +5,7 @@ import struct
 from dataclasses import dataclass, field
 
 import forge
-from forge import ANSWERS, CLIENT, SHEETS, Slot, block, implicit, number, sha256, varint
+from forge import ANSWERS, CLIENT, NEWEST, SHEETS, Slot, block, implicit, number, sha256, varint
 
 GEOMETRIC_MEDIAN, DUELS, GUARDED_DUELS, MEMBERS_FIRST = 1, 3, 9, 10
 # The numbers of workers, of evaluators, and of members with both roles.
@@ -65,13 +65,18 @@ def shaped(workers=0, evaluators=0, both=0, witnesses=0, majority=True):
     return {"n": len(roles), "roles": dict(enumerate(roles)), "roster": {"options": int(majority)}}
 
 
+def any_version(rng, oldest):
+    """Usually the newest roster version. Stored proofs have the older ones."""
+    return NEWEST if rng.random() < 0.8 else rng.randrange(oldest, NEWEST)
+
+
 def any_council(rng):
     """Arguments of a Council of any shape, under either rule. Most have the newest version."""
     shape, witnesses = rng.choice(SHAPES), rng.choice([0, 0, 1, 3])
     return {
         **shaped(*shape, witnesses=witnesses, majority=rng.random() < 0.7),
         "rule": rng.choice([MEMBERS_FIRST, GEOMETRIC_MEDIAN]),
-        "version": rng.choice([5, 7, 8, 8, 8]),
+        "version": any_version(rng, oldest=5),
     }
 
 
@@ -86,8 +91,8 @@ class Council:
     """A roster and a query. `roster`: further arguments of forge.roster_bytes."""
 
     n: int = 4
-    rule: int = GUARDED_DUELS
-    version: int = 3
+    rule: int = MEMBERS_FIRST
+    version: int = NEWEST
     criteria: int = 1
     roster: dict = field(default_factory=dict)
     roles: dict = field(default_factory=dict)  # by member; 1 = only worker, 2 = only judge

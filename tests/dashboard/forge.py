@@ -10,6 +10,7 @@ QUERY, PROPOSE, VOTES, DECISION = 1, 3, 4, 5
 NAMES = {QUERY: b"query", PROPOSE: b"propose", VOTES: b"votes", DECISION: b"decision"}
 CLIENT = 0xFFFFFFFF
 ANSWERS, SHEETS = 0, 1
+NEWEST = 8  # the roster version of a new council
 _MARK = b"decentd bundle\x00\x01"
 
 
@@ -87,7 +88,7 @@ def _string(text):
     return struct.pack(">H", len(data)) + data
 
 
-def roster_bytes(nodes, criteria, drops=0, rule=1, version=1, patience=(30_000, 3),
+def roster_bytes(nodes, criteria, drops=0, *, rule, version, patience=(30_000, 3),
                  min_call_score=10, options=0):
     """The canonical bytes of a roster. `nodes`: (name, key, roles, owner, model
     family). `drops`: 1 = same owner, 2 = same family, 3 = both."""
@@ -153,6 +154,7 @@ class Forgery:
     keys: dict                    # author -> private key
     decisions: list = None        # (author, body); None = signatures of the verdict
     signatures: dict = field(default_factory=dict)  # (kind, author, body) -> another signature
+    reply: bytes = None           # that the verdict signs, from roster version 4 on
 
     @property
     def round_id(self):
@@ -245,7 +247,8 @@ def council_of(marks, drops=0, owners=1, families=1):
     keys = {author: _key(sha256(b"%d" % author)) for author in [*range(n), CLIENT]}
     public = {author: key.public_key().public_bytes_raw() for author, key in keys.items()}
     roster = roster_bytes([(f"node-{i}", public[i], 3, f"owner {i % owners}",
-                            f"family {i % families}") for i in range(n)], criteria, drops)
+                            f"family {i % families}") for i in range(n)], criteria, drops,
+                          rule=1, version=NEWEST)
     query = block(1, public[CLIENT]) + block(2, block(1, b"user") + block(2, b"Which?")) \
         + block(8, bytes(16)) + number(9, 2**41)
     slots = [Slot(ANSWERS, i, block(1, sha256(query)) + block(3, block(1, b"answer %d" % i)))

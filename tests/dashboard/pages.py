@@ -58,7 +58,6 @@ class PagesTest(BrowserTest):
     deadlines = {"soft": "10s", "hard": "15m"}
     keys = False
     rule = None
-    version = 4  # of the roster; None is the newest
     council = {}  # further arguments of Cluster
 
     @classmethod
@@ -68,7 +67,7 @@ class PagesTest(BrowserTest):
             return
         cls.models = cls.enterClassContext(cls.make_models())
         cls.cluster = HttpCluster(cls.models, cls.keys, deadlines=cls.deadlines,
-                                  version=cls.version, rule=cls.rule, **cls.council)
+                                  rule=cls.rule, **cls.council)
         cls.prepare()
         cls.enterClassContext(cls.cluster)
         cls.cluster.start()

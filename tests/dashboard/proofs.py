@@ -55,15 +55,17 @@ _COMPUTE = """async (data) => {
   let reply = roster.version4 && replyOf(round, result);
   if (query.parent) reply = replyOfSecondPass(round, result, reply);
   const signed = reply ? await sha256(encodeReply(reply)) : result.digest;
-  return [toHex(signed), toHex(input.answers[result.ranking[0]].digest)];
+  const winner = input.answers[result.ranking[0]].digest;
+  return [toHex(signed), toHex(winner), reply ? toHex(encodeReply(reply)) : ''];
 }"""
 
 
 def concluded(page, forged):
     """Adds the winner and the result that the page computes to the verdict of council_of()."""
-    digest, winner = page.evaluate(_COMPUTE, base64.b64encode(forged.encode()).decode())
+    digest, winner, reply = page.evaluate(_COMPUTE, base64.b64encode(forged.encode()).decode())
     forged.verdict.result = bytes.fromhex(digest)
     forged.verdict.winner = bytes.fromhex(winner)
+    forged.reply = bytes.fromhex(reply) or None
     return forged
 
 
@@ -133,15 +135,13 @@ class ProofTest(VerifierTest):
     a failed round, of one that only scored given answers, and of one with
     tool calls. `cluster_id` and `roster` (a file) belong to their cluster."""
 
-    version = None  # of the roster; by default the newest
-
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         if cls.why_not:
             return
         cls.rounds = {}
-        with FakeModel(exact=True) as models, Cluster(models, version=cls.version) as cluster:
+        with FakeModel(exact=True) as models, Cluster(models) as cluster:
             cluster.start()
             cls._ask(cluster, "decided", 0)
             cls._judge(cluster, "judged")

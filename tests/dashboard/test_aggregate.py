@@ -7,7 +7,7 @@ import forge
 from proofs import VerifierTest, concluded
 
 RULES = ["geometric_median", "centred_geometric_median", "duels", "coordinate_median",
-         "trimmed_mean", "median_of_totals", "krum", "unsafe_mean", "guarded_duels"]
+         "trimmed_mean", "median_of_totals", "krum", "unsafe_mean", "guarded_duels", "members_first"]
 # Scores of four judges for which a step of Newton's method must be halved. Without this, the result
 # is different.
 HALVED = [

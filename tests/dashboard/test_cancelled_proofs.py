@@ -3,7 +3,7 @@
 import unittest
 
 from councils import MEMBERS_FIRST, Answer, Council, _public, entry
-from forge import ANSWERS, CLIENT, SHEETS, block, number, set_digest, sha256
+from forge import ANSWERS, CLIENT, NEWEST, SHEETS, block, number, set_digest, sha256
 from proofs import VerifierTest, concluded
 
 DECIDED, TOO_FEW_SHEETS, CANCELLED = 1, 3, 4
@@ -12,7 +12,7 @@ MODEL_FAILED, CANCELLED_REASON = 1, 9
 
 def cancelled(phase, signer=CLIENT, key=CLIENT, other_round=b"", reason=CANCELLED_REASON, **how):
     """Of four members, the last one has a cancelled slot. The other three would suffice."""
-    council = Council(4, MEMBERS_FIRST, how.get("version", 6))
+    council = Council(4, MEMBERS_FIRST, how.get("version", NEWEST))
     absent = range(4) if phase == ANSWERS else ()
     forged = council.round({i: Answer("A") for i in range(4)}, lambda *_: entry(20), absent)
     round_id = sha256(forged.query)

@@ -312,7 +312,7 @@ class Chat(ChatTest):
         turn.locator(".opened .proof-note").wait_for()
 
     def test_invalid_options_keep_the_question(self):
-        page = self.visit("ask")
+        page = self.chat()
         bodies = posted(page)
         for label, value in ("Seed", str(2**53)), ("Temperature", "3"), ("Tools", "{"):
             set_option(page, label, value)

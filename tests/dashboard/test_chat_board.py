@@ -39,7 +39,7 @@ class RateLimited(Stage):
 
 
 class Board(ChatTest):
-    version, rule = None, "geometric_median"
+    rule = "geometric_median"
     council = {"n": 4}
     deadlines = {"soft": "1m", "hard": "15m", "absent_after": "1s"}
 
@@ -173,7 +173,7 @@ class Board(ChatTest):
 class Trouble(ChatTest):
     """Each test asks another member, whose model can stay unusable."""
 
-    version, council = None, {"n": 4}
+    council = {"n": 4}
     deadlines = Board.deadlines
 
     @classmethod

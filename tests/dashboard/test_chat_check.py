@@ -97,8 +97,6 @@ RANDOM_CONVERSATIONS = """async () => {
 
 
 class Check(ChatTest):
-    version = None
-
     def with_bob(self, **options):
         """A new chat with the second member, whose answer is wrong."""
         self.models.say((RIGHT, "5 mg", 19), (WRONG, "0.5 mg", 4), (RIGHT, "5 mg", 19))
@@ -500,7 +498,6 @@ class Check(ChatTest):
 
 class OneModel(ChatTest):
     council = {"n": 1}
-    version = None
 
     def test_the_whole_council_answers_as_a_solo_does(self):
         self.models.agree(LONG)

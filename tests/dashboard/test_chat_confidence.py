@@ -8,8 +8,6 @@ from pages import FAINT_TEXTS, PHONE
 
 
 class Confidence(ChatTest):
-    version = None
-
     @classmethod
     def make_models(cls):
         return Actors()
@@ -130,8 +128,6 @@ class Confidence(ChatTest):
 
 
 class Minimum(ChatTest):
-    version = None
-
     @classmethod
     def make_models(cls):
         return Actors()

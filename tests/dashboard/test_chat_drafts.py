@@ -32,8 +32,6 @@ def choice_of(turn):
 
 
 class Drafts(ChatTest):
-    version = None
-
     def judging(self, page, model=None):
         """A turn with three whole drafts, whose judges wait for release()."""
         self.models.say((BEST, "air", 19), (SECOND, "waves", 12), (FAULTY, "none", 2))

@@ -52,7 +52,7 @@ def tone_of(turn):
 
 
 class LineTest(ChatTest):
-    version, council = None, {"n": 4}
+    council = {"n": 4}
     deadlines = {"soft": "1m", "hard": "15m", "absent_after": "1s"}
 
     @classmethod

@@ -9,8 +9,6 @@ ACCUSATIONS = r"(?i)reject|(?<!no )object|another result|disagreement|prefers an
 
 
 class Ranking(ChatTest):
-    version = None
-
     @classmethod
     def make_models(cls):
         return RankingModels()

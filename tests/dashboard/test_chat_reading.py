@@ -19,8 +19,6 @@ VISIBLE = """(element) => {
 
 
 class Reading(ChatTest):
-    version = None
-
     def picture(self, page, name):
         self.assertEqual(page.evaluate(FAINT_TEXTS), [])
         width = page.evaluate("document.documentElement.scrollWidth")

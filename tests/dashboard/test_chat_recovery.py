@@ -97,8 +97,9 @@ class Recovery(ChatTest):
         answer(send(page, "Review this."))
         self.assertEqual((len(bodies), self.new_rounds()), (2, 1))
 
-    def test_keep_waiting_if_the_roster_cannot_cancel(self):
+    def test_keep_waiting_if_the_cancellation_fails(self):
         page, turn = self.running()
+        page.route("**/cancel", lambda route: route.abort())
         page.get_by_role("button", name="Stop").click()
         turn.get_by_role("button", name="Keep waiting").wait_for()
         self.models.release()
@@ -198,7 +199,6 @@ class Recovery(ChatTest):
 
 
 class Cancelling(ChatTest):
-    version = None
     running = Recovery.running
 
     def test_stop_keeps_a_finished_draft(self):

@@ -9,7 +9,6 @@ from fake_model import FakeModel
 
 
 class Refused(ChatTest):
-    version = None
     council = faulty_scenes.THREE
 
     @classmethod

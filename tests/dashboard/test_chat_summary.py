@@ -9,7 +9,7 @@ from pages import FAINT_TEXTS
 
 
 class Summary(ChatTest):
-    version, council = None, {"n": 4}
+    council = {"n": 4}
 
     @classmethod
     def make_models(cls):

@@ -7,7 +7,6 @@ import random
 import unittest
 
 from councils import (
-    MEMBERS_FIRST,
     Answer,
     Council,
     any_council,
@@ -35,7 +34,7 @@ def council_of(n, policy="decent-check", parent=bytes(32), shared=1, prompt=0, t
     return Council(
         earlier=block(2, text_field(1, "user") + text_field(2, "Which dose?")),
         other_tools=text_field(18, policy) + block(21, fields),
-        **{"n": n, "rule": MEMBERS_FIRST, "version": 5, "question": LAST_MESSAGE, **more},
+        **{"n": n, "question": LAST_MESSAGE, **more},
     )
 
 

@@ -6,7 +6,7 @@ import random
 import unittest
 
 import test_random_rounds as rounds
-from councils import MEMBERS_FIRST, Answer, Council, entry
+from councils import Answer, Council, entry
 from forge import ANSWERS, SHEETS
 from pages import PagesTest
 from programs import decentctl
@@ -32,7 +32,7 @@ class Verifiers(VerifierTest):
         for seed in range(20):
             rng = random.Random(seed)
             n = rng.choice([4, 7, 11])
-            council = Council(n, MEMBERS_FIRST, 5, roles={1: 1, 2: 2})
+            council = Council(n, roles={1: 1, 2: 2})
             council.roster = {"options": rng.randrange(2)}
             council.members = sorted(names(0, *rng.sample(range(1, n), rng.randrange(n))))
             council.committee = rng.choice([0, 0, 1, 3])
@@ -49,7 +49,7 @@ class Verifiers(VerifierTest):
         self.assertLessEqual({(0, 0), (1, 0), (1, 1)}, tolerated)
 
     def test_an_invalid_choice_is_rejected(self):
-        valid = Council(4, MEMBERS_FIRST, 5, roles={1: 1, 2: 2, 3: 0}, members=names(1, 2))
+        valid = Council(4, roles={1: 1, 2: 2, 3: 0}, members=names(1, 2))
         for change in [
             {"version": 4},
             {"members": names(2, 1)},
@@ -69,14 +69,12 @@ class Verifiers(VerifierTest):
             self.assertIsNone(self.assert_agree(bundle, trusted=False))
 
     def test_an_answer_of_another_member_is_rejected(self):
-        council = Council(4, MEMBERS_FIRST, 5, members=names(0, 1))
+        council = Council(4, members=names(0, 1))
         forged = council.round({0: Answer("a"), 3: Answer("b")}, lambda *_: entry(9))
         self.assert_agree(forged.encode(), "proposals", trusted=False)
 
 
 class Pages(PagesTest):
-    version = None
-
     @classmethod
     def ask_all(cls):
         cls.reply = cls.cluster.chat(members=["dave", "bob", "carol"], receipt=True)[2]

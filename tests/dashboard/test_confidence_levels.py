@@ -6,7 +6,6 @@ import unittest
 
 from councils import (
     GUARDED_DUELS,
-    MEMBERS_FIRST,
     Answer,
     Council,
     any_council,
@@ -85,7 +84,7 @@ class Levels(VerifierTest):
                 i: Answer(json.dumps(one, indent=i or None), more=text_field(2, f"model{i}"))
                 for i, one in enumerate(values)
             }
-            forged = Council(4, MEMBERS_FIRST, 4, structured=True).round(
+            forged = Council(4, structured=True).round(
                 answers,
                 lambda _, i: entry(16 if i else 20, same_result=True, more=text_field(7, "x")),
             )

@@ -10,8 +10,6 @@ from proofs import ProofTest
 
 
 class Encodings(ProofTest):
-    version = 3  # test_version_4 covers the newer encodings
-
     def test_signatures_that_libraries_disagree_on(self):
         """libsodium rejects these signatures, although the equation can be true."""
         true = self.forgery()
@@ -198,10 +196,10 @@ class Encodings(ProofTest):
         rest = struct.pack(">IIQI", 2000, 100, 3_600_000, 64)
         year = 365 * 24 * 3_600_000
         for what, old, new, good in [
-                ("epoch 7", b"roster\0\3\0\0\0\1", b"roster\0\3\0\0\0\7", True),
-                ("version", b"roster\0\3", b"roster\0\2", False),
-                ("rule 11", b"\x09\0\5", b"\x0b\0\5", False),
-                ("no criteria", b"\x09\0\5", b"\x09\0\0", False),
+                ("epoch 7", b"roster\0\10\0\0\0\1", b"roster\0\10\0\0\0\7", True),
+                ("version", b"roster\0\10", b"roster\0\11", False),
+                ("rule 11", b"\x0a\0\5", b"\x0b\0\5", False),
+                ("no criteria", b"\x0a\0\5", b"\x0a\0\0", False),
                 ("a criterion twice", b"factual_contradiction", b"logical_inconsistency", False),
                 ("another criterion", b"factual_contradiction", b"factual contradiction", True),
                 ("a line break", b"factual_contradiction", b"factual\ncontradiction", False),

@@ -17,7 +17,6 @@ VERIFY = """async (data) => {
 
 
 class Council:
-    version = None
     scenes = None
 
     @classmethod

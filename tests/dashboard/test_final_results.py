@@ -48,7 +48,7 @@ class Verifiers(VerifierTest):
 
 
 class Pages(ChatTest):
-    version, council = None, {"n": 4}
+    council = {"n": 4}
 
     @classmethod
     def make_models(cls):

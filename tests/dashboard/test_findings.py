@@ -7,7 +7,7 @@ import random
 from chats import ChatTest, mark, send
 from councils import MEMBERS_FIRST, Answer, Council, entry, text_field, tool
 from finders import DIFF, HOSTILE, Finders, finding, usual_findings
-from forge import block, implicit, number
+from forge import NEWEST, block, implicit, number
 from programs import ROOT
 from proofs import VerifierTest
 
@@ -48,7 +48,7 @@ def score(points=0, claim=0, reason="", misplaced=False):
 
 def random_review(rng):
     """Honest judges err in a tenth of the findings. Member 0 floods, and judges at will."""
-    council = Council(rng.choice([1, 3, 3, 4, 4, 7]), MEMBERS_FIRST, 6, other_tools=REVIEW)
+    council = Council(rng.choice([1, 3, 3, 4, 4, 7]), other_tools=REVIEW)
     faults = [rng.choices(range(5), k=rng.choice([0, 3, 6, 8 if i else 20]))
               for i in range(council.n)]
 
@@ -97,7 +97,7 @@ class Verifiers(VerifierTest):
         self.assertEqual(set(levels), {"high", "medium", "low", "rejected"})
 
     def test_an_incomplete_empty_review_is_no_all_clear(self):
-        council = Council(4, MEMBERS_FIRST, 6, other_tools=REVIEW)
+        council = Council(4, other_tools=REVIEW)
         forged = council.round({i: Answer("list") for i in range(3)}, lambda *_: entry(20))
         digests = self.page.evaluate(_CONCLUDE, base64.b64encode(forged.encode()).decode())
         forged.verdict.result, forged.verdict.winner = map(bytes.fromhex, digests)
@@ -105,7 +105,7 @@ class Verifiers(VerifierTest):
         self.assertRegex(answer, "^Reviewed by .* Incomplete")
 
     def test_both_reject_what_exceeds_the_limits(self):
-        def check(fails, found=b"", scores=b"", n=1, version=6, other_tools=REVIEW, **more):
+        def check(fails, found=b"", scores=b"", n=1, version=NEWEST, other_tools=REVIEW, **more):
             council = Council(n, MEMBERS_FIRST, version, other_tools=other_tools, **more)
             forged = council.round(
                 {0: Answer("list", more=found)}, lambda *_: entry(20, more=scores)
@@ -133,8 +133,6 @@ class Verifiers(VerifierTest):
 
 
 class Chat(ChatTest):
-    version = None
-
     @classmethod
     def make_models(cls):
         return Finders()

@@ -9,19 +9,7 @@ from forge import ANSWERS, DECISION, SHEETS, VOTES, block, number, scores_of, sh
 from proofs import ProofTest, concluded
 
 
-def duels(marks, faulty):
-    """The scores by duels if all members answer and give these scores."""
-    totals = [sum(row) for row in marks]
-    if len(totals) == 1:
-        return [(0, 0)]
-    judges = len(totals) - 2 if len(totals) - 2 >= 2 * faulty + 1 else len(totals)
-    leads = [total - max(totals[:i] + totals[i + 1:]) for i, total in enumerate(totals)]
-    return [(2 * lead, judges if lead > 0 else -judges) for lead in leads]
-
-
 class Forged(ProofTest):
-    version = 3  # test_version_4 covers the newer encodings
-
     def test_a_true_round_signed_again_is_true(self):
         for name in self.rounds:
             with self.subTest(name):
@@ -200,13 +188,11 @@ class Forged(ProofTest):
             slot.proposal = block(1, forged.round_id) + number(2, SHEETS) + block(
                 4, block(1, answers) + b"".join(
                     scores_of(node, [row]) for node, row in zip(members, marks)))
-        result = b"decentd/result" + struct.pack(">HBH", 1, 9, size)
-        result += b"".join(struct.pack(">qq", *score) for score in duels(marks, faulty_evaluators))
-        result += b"".join(struct.pack(">H", place) for place in range(size))
         forged.verdict = dataclasses.replace(
             forged.verdict, answers=answers, sheets=forge.set_digest(forged.slots, SHEETS),
-            winner=sha256(forged.slots[0].proposal), counts=(size,) * 4, result=sha256(result))
-        self.assert_agree(forged.encode())
+            counts=(size,) * 4)
+        self.assertIsNone(self.assert_agree(concluded(self.page, forged).encode()))
+        self.assertEqual(forged.verdict.winner, sha256(forged.slots[0].proposal))
         said = self.browser_says(forged.encode())
         panels = said["report"]["panels"]
         self.assertEqual((panels["answers"]["members"], panels["sheets"]["members"]),
@@ -224,7 +210,7 @@ class Forged(ProofTest):
             forged.verdict, counts=(size, size - 1, size, size),
             sheets=forge.set_digest(forged.slots, SHEETS))
         enough = size - 1 >= max(2 * faulty_evaluators + 1, size // 2 + 1)
-        self.assert_agree(forged.encode(), None if enough else "verdict")
+        self.assert_agree(concluded(self.page, forged).encode(), None if enough else "verdict")
 
     def test_a_committee_larger_than_any_council(self):
         forged = self.forgery()

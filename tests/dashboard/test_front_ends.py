@@ -23,6 +23,8 @@ class FrontEnds(PagesTest):
         for node in range(4):
             cls.models.answer_with(node, f"Reply {node}.")
         cls.models.verdict_of = lambda _, schema, prompt: verdict(schema, prompt, lambda _: 12)
+        # A judge tests once whether its server cuts a prompt of this size, which costs more.
+        cls.ask("first", QUESTION)
 
     def at(self):
         return self.cluster.at(self.cluster.nodes[0])

@@ -50,7 +50,7 @@ def roster_of(judges, answers, criteria, both):
     n = max(judges, answers) if both else judges + answers
     return roster_bytes([
         (f"node-{i}", sha256(f"node-{i}"), 3 if both else 1 if i < answers else 2, "", "")
-        for i in range(n)], criteria)
+        for i in range(n)], criteria, rule=1, version=1)
 
 
 def read_panels():

@@ -5,7 +5,7 @@ import unittest
 
 import test_pages_explained as explained
 import test_random_rounds as rounds
-from councils import MEMBERS_FIRST, Answer, Council, entry, text_field
+from councils import MEMBERS_FIRST, Answer, Council, any_version, entry, text_field
 from forge import ANSWERS, SHEETS, block, implicit, number
 from pages import HOSTILE, PagesTest
 from played import Played
@@ -20,7 +20,7 @@ def guarded(name, guard, require_agreed=False):
 
 def random_round(rng):
     council = rounds.random_council(rng)
-    council.version, council.rule = 4, MEMBERS_FIRST
+    council.version, council.rule = any_version(rng, oldest=4), MEMBERS_FIRST
     council.tools = guarded("pay", rng.choice([1, 1, 2]), rng.random() < 0.2)
     council.tools += guarded("read", rng.randrange(3))
     names = rng.choices(["pay", "read", "not_offered"], [6, 3, 1], k=2)
@@ -65,7 +65,7 @@ class HeldCallPage(VerifierTest, Played):
         def judge(member, _):
             return entry(0, reason=HOSTILE) if member == 2 else entry(18)
 
-        council = Council(4, MEMBERS_FIRST, 4, tools=guarded("shell", 1))
+        council = Council(4, tools=guarded("shell", 1))
         page = self.standalone(council.round(explained.SHARED, judge, [3]))
         self.assertEqual(explained.values(page, "data-withheld"), ["held"])
         self.assertEqual(explained.values(page, "data-objection"), ["score", "missing"])

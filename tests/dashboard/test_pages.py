@@ -22,7 +22,6 @@ def event(seq, kind, **fields):
 
 class Pages(PagesTest):
     # Under members_first, the lot would decide whether the round with a faulty judge is contested.
-    rule = "guarded_duels"
 
     @classmethod
     def ask_all(cls):
@@ -35,7 +34,7 @@ class Pages(PagesTest):
         page = self.visit()
         self.wait_text(page, "All 3 rounds.")
         liar = row(page, "Which is heavier")
-        self.assertRegex(liar.inner_text(), r"iron\?\s+not cross-checked\s+fake-0 alice\s+[\d.]+\sm?s")
+        self.assertRegex(liar.inner_text(), r"iron\?\s+low\s+fake-0 alice\s+[\d.]+\sm?s")
         self.assertIn("failed", row(page, "Will this fail?").inner_text())
         page.keyboard.press("/")
         page.keyboard.insert_text("feathers")
@@ -77,7 +76,7 @@ class Pages(PagesTest):
         rules = page.get_by_role("table", name="The winner of each rule")
         rules.wait_for()
         self.assertEqual(rules.get_by_role("rowheader").count(), 10)
-        row(page, "guarded duels rule of this round").wait_for()
+        row(page, "members first rule of this round").wait_for()
         signed = page.get_by_role("table", name="Signers of the decision")
         self.assertGreaterEqual(signed.get_by_role("rowheader").count(), 3)
         self.assertIn("enough, without waiting for the others", signed.inner_text())

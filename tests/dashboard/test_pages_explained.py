@@ -2,7 +2,7 @@
 
 import unittest
 
-from councils import DUELS, Answer, Council, entry, tool
+from councils import DUELS, Answer, Council, entry, text_field, tool
 from pages import HOSTILE, PagesTest, unfold
 from played import Node, Played, a_round, an_event, round_id
 from programs import decentctl
@@ -95,7 +95,7 @@ class Explained(VerifierTest, Played):
         def judge(member, author):
             favourite = (0, 0, 1, 3)[member]
             points = 19 if author == favourite else 17 if author < 3 else 4
-            return entry(points, reason="Hm.", same_result=(member < 3) == (author < 3))
+            return entry(points, reason="Hm.", more=text_field(7, "1648" if author < 3 else "1748"))
 
         answers = dict(enumerate(map(Answer, ["1648", "In 1648.", "It was 1648.", "1748"])))
         bundle = concluded(self.page, Council().round(answers, judge)).encode()
@@ -118,17 +118,16 @@ class Explained(VerifierTest, Played):
 
         def judge(member, author):
             if member == 3:
-                return entry(20 * (author == 3), reason=hostile[author], same_result=True)
+                return entry(20 * (author == 3), reason=hostile[author])
             return entry(
                 18 if author < 3 else 4,
                 reason="The year is plausible." if author < 3 else "The war ended much earlier.",
                 partial=(member, author) == (1, 4),
-                same_result=max(member, author) < 2,
             )
 
         forged = Council(5).round(dict(enumerate(map(Answer, texts))), judge)
         page = self.standalone(forged, viewport={"width": 360, "height": 740})
-        self.assertEqual(values(page, "data-loss"), ["lot", "support", "scores", "scores"])
+        self.assertEqual(values(page, "data-loss"), ["lot", "lot", "scores", "scores"])
         partial = fact(page, "Read in part").locator("bdi").all_inner_texts()
         self.assertEqual(partial, ["node-1", "node-4"])
         reasons = page.locator(".reasons")

@@ -7,8 +7,6 @@ from pages import PagesTest
 
 
 class Folded(PagesTest):
-    version = None
-
     @classmethod
     def prepare(cls):
         cls.enterClassContext(around_noon())

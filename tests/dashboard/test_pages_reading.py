@@ -82,7 +82,7 @@ class Reading(Played):
         self.assertEqual(page.get_by_text("Computing").count() + page.locator(".current").count(), 0)
         rules = unfold(page, "Other aggregation rules")
         rules.get_by_role("table", name="The winner of each rule").wait_for()
-        self.assertEqual(rules.get_by_role("rowheader").count(), 9)
+        self.assertEqual(rules.get_by_role("rowheader").count(), 10)
 
     def test_the_last_selected_file_has_priority(self):
         for late in (b"no bundle", self.bundle(self.visit("verify"), 5)):
@@ -121,7 +121,7 @@ class Reading(Played):
             setTimeout(() => { planned += 1; });
           });
           return ran;
-        }""", list(self.bundle(page, 4))), [f"{i} of 9, {i} planned" for i in range(9)])
+        }""", list(self.bundle(page, 4))), [f"{i} of 10, {i} planned" for i in range(10)])
 
 
 class Kept(Played):

@@ -8,27 +8,39 @@ import os
 import random
 import unittest
 
-from councils import DUELS, GUARDED_DUELS, Answer, Council, entry, image, text_field, tool
+from councils import (
+    DUELS,
+    GUARDED_DUELS,
+    Answer,
+    Council,
+    any_version,
+    entry,
+    image,
+    text_field,
+    tool,
+)
 from forge import ANSWERS, SHEETS, block
 from proofs import VerifierTest, concluded
 from spellings import FRAMES, VALUES
 
-ROUNDS = 400
+ROUNDS = 280  # test_version_4 has the rounds of the two main rules
 SEED = int(os.environ.get("DECENTD_E2E_SEED", "1"))
 TEXTS = ["1648", "1648", " 1648\r\n", "1648\u00a0", "\f1648", "1658", "In 1648.", " ", "\n"]
 
 
 def random_council(rng):
     n = rng.randint(3, 7)
-    rule, version = rng.choice([(GUARDED_DUELS, 3)] * 6 + [(DUELS, 3), (DUELS, 1)])
+    rule, version = rng.choice([GUARDED_DUELS] * 3 + [DUELS]), any_version(rng, oldest=3)
+    if rule == DUELS and rng.random() < 0.3:
+        version = 1
     council = Council(n, rule, version, rng.choice([1, 1, 3]), question=f"{rng.random()}?")
     council.committee = rng.choice([0, 0, 0, rng.randint(1, n)])
     council.roles = {rng.randrange(n): rng.choice([1, 2, 3, 3, 3])}
     council.owners = {i: rng.choice(["", "a", "b"]) for i in range(n)}
     council.roster = {"drops": rng.randrange(2), "min_call_score": rng.choice([10, 10, 1, 15])}
-    policy = (rng.random() < 0.3, rng.choice([[], ["memo"]])) if version == 3 else ()
+    policy = (rng.random() < 0.3, rng.choice([[], ["memo"]])) if version >= 3 else ()
     council.tools = tool("pay", *policy) + tool("read")
-    if version == 3 and rng.random() < 0.3:
+    if version >= 3 and rng.random() < 0.3:
         council.roster["options"] = 1  # majority
         council.roles[rng.randrange(n)] = rng.choice([0, 3])
     return council
@@ -99,11 +111,12 @@ def narrow_leads():
 
     call, texts = Answer(calls=[("pay", "{}")]), [Answer(text) for text in "abc"]
     # Without one sheet, half of the judges reject the call.
-    yield scored(Council(), [call, call, texts[0]], [(20, 20, 0)] * 2 + [(5, 5, 0)])
+    yield scored(Council(4, GUARDED_DUELS), [call, call, texts[0]], [(20, 20, 0)] * 2 + [(5, 5, 0)])
     # Without one sheet, the scores of the authors count.
-    yield scored(Council(5), texts[:2], [(0, 20)] * 2 + [(20, 0)] * 3)
+    yield scored(Council(5, GUARDED_DUELS), texts[:2], [(0, 20)] * 2 + [(20, 0)] * 3)
     # Without one sheet, only f judges see a difference.
-    yield scored(Council(7, roles={6: 1}), texts, [(20, 20, 0)] * 3 + [(20, 10, 0)] * 3)
+    seven = Council(7, GUARDED_DUELS, roles={6: 1})
+    yield scored(seven, texts, [(20, 20, 0)] * 3 + [(20, 10, 0)] * 3)
 
 
 def result_of_page(report):

@@ -6,7 +6,7 @@ import random
 import struct
 
 import forge
-from councils import Answer, Council, entry, tool
+from councils import GUARDED_DUELS, Answer, Council, entry, tool
 from pages import HOSTILE, PagesTest
 from programs import decentctl
 from proofs import VerifierTest, concluded
@@ -19,6 +19,7 @@ VERIFY = """async (data) => {
     return error.check ?? String(error);
   }
 }"""
+FINISH = {"stop_reason": "tool_use", "status": "completed"}  # of Messages, and of Responses
 ROLE = {"role": "assistant"}
 CALL = {"name": "pay", "arguments": '{"to": "ada", "sum": 1.50, "id": 1234567890123456789}'}
 
@@ -34,7 +35,8 @@ def parts_of(forged, signers=(0, 2)):
         data += struct.pack(">HBB", node, node, node // 2) + forged.sign(forge.DECISION, node, body)
     bodies = {forge.sha256(slot.proposal): slot.proposal for slot in forged.slots}
     winner = bodies.get(forged.verdict.winner)
-    return {"bytes": data, "roster": forged.roster, "query": forged.query, "winner": winner}
+    parts = {"bytes": data, "roster": forged.roster, "query": forged.query, "winner": winner}
+    return {**parts, "delivery": forged.reply} if forged.reply else parts
 
 
 def as_json(parts):
@@ -43,21 +45,25 @@ def as_json(parts):
 
 def chat(text, /, *calls, **more):
     calls = [{"type": "function", "function": call} for call in calls]
-    return {"choices": [{"message": {**ROLE, "content": text, "tool_calls": calls, **more}}]}
+    message = {**ROLE, "content": text, "tool_calls": calls, **more}
+    return {"choices": [{"message": message, "finish_reason": "tool_calls"}]}
 
 
 class Receipts(VerifierTest):
     def setUp(self):
         super().setUp()
-        answers = dict.fromkeys(range(4), Answer(HOSTILE, [tuple(CALL.values())]))
-        self.round = concluded(
-            self.page, Council(tools=tool("pay")).round(answers, lambda *_: entry(20))
-        )
+        self.round = self.played()
         self.parts = parts_of(self.round)
+
+    def played(self, **roster):
+        answers = dict.fromkeys(range(4), Answer(HOSTILE, [tuple(CALL.values())]))
+        council = Council(tools=tool("pay"), **roster)
+        return concluded(self.page, council.round(answers, lambda *_: entry(20)))
 
     def failure(self, parts, reply=None):
         """The check that fails in both verifiers, or None."""
-        text = json.dumps({**reply, "receipt": as_json(parts)} if reply else as_json(parts))
+        receipt = as_json(parts)
+        text = json.dumps({**FINISH, **reply, "receipt": receipt} if reply else receipt)
         theirs = self.decentctl(text.encode(), roster=False)
         self.assertEqual(
             self.page.evaluate(VERIFY, text), theirs.get("failed_check") or theirs["checks"]
@@ -104,6 +110,9 @@ class Receipts(VerifierTest):
         ]:
             self.assertEqual(self.failure(self.parts, reply), "reply", reply)
         self.assertEqual(self.failure({**self.parts, "query": None}, right), "reply")
+        # Before version 4, the verdict signs no reply, so the verifiers derive it from the winner.
+        self.round = self.played(rule=GUARDED_DUELS, version=3)
+        self.assertIsNone(self.failure(parts_of(self.round), right))
         self.round.verdict.counts = 4, 0, 4, 4  # without judges
         self.assertIsNone(self.failure(parts_of(self.round), chat(None, CALL)))
         disguised = chat("other", type="x", **CALL)
@@ -186,7 +195,7 @@ class Receipts(VerifierTest):
         asked, answered = verify("ok")
         self.assertEqual(asked, "Which?")
         self.assertIn("<script>", answered)
-        self.assertEqual(page.locator("[data-assurance=unknown]").count(), 1)
+        self.assertEqual(page.locator("[data-assurance=unknown]").count(), 0)
         page.screenshot(path=PagesTest.screenshots() / "receipt.png", full_page=True)
         choose("altered", json.dumps({**reply, **chat("other")}).encode())
         self.assertEqual(verify("error"), [])

@@ -125,7 +125,7 @@ class Merge(VerifierTest):
         return theirs["merge"]["status"]
 
     def random_pair(self, rng):
-        council = Council(rng.choice([1, 3, 4, 4, 7, 10]), MEMBERS_FIRST, 4)
+        council = Council(rng.choice([1, 3, 4, 4, 7, 10]))
         council.structured, council.tools = rng.random() < 0.2, tool("pay") * (rng.random() < 0.3)
 
         def judge(*_):
@@ -158,7 +158,7 @@ class Merge(VerifierTest):
             (True, "[1]", "[2]", ("a", "a"), "overturned"),
             (True, "[1]", "[ 1 ]", ("a", "b"), "plurality"),
         ]:
-            council = Council(4, MEMBERS_FIRST, 4, structured=structured)
+            council = Council(4, structured=structured)
             before, after = (entry(18, more=text_field(7, claim)) for claim in claims)
             answers = {i: Answer(old if i else "[3]") for i in range(4)}
             judged = council.round(answers, lambda _, i, good=before: good if i else entry(2))
@@ -180,7 +180,7 @@ class Merge(VerifierTest):
 
         def named(pairs, shared=False, new="New.", others=equal):
             """`pairs`: the first judges' entries for the first winner, and for the best answer."""
-            council, pairs = Council(4, MEMBERS_FIRST, 4), [*pairs, *[others] * 4]
+            council, pairs = Council(4), [*pairs, *[others] * 4]
             olds = {i: Answer("Old." if i < 1 + 2 * shared else f"Poor {i}.") for i in range(4)}
             first, facts = self.concluded(
                 council.round(

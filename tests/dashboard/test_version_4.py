@@ -17,6 +17,7 @@ from councils import (
     Answer,
     Council,
     any_council,
+    any_version,
     entry,
     text_field,
     tool,
@@ -27,7 +28,7 @@ from spellings import FRAMES, VALUES
 from test_guarded_rounds import guarded
 from test_receipt_files import as_json, parts_of
 
-ROUNDS = sample(160, brief=40)
+ROUNDS = sample(400, brief=160)
 _RECEIPT = """async (text) => {
   const { readReceiptFile, verifyReceiptFile } = await import('/proof/receipt_file.js');
   const file = readReceiptFile(new TextEncoder().encode(text));
@@ -37,9 +38,9 @@ _RECEIPT = """async (text) => {
 
 def random_round(rng):
     council = rounds.random_council(rng)
-    council.version, council.rule = 4, rng.choice([MEMBERS_FIRST] * 7 + [GUARDED_DUELS])
-    is_shaped = rng.random() < 0.6
-    if is_shaped:
+    council.version = any_version(rng, oldest=4)
+    council.rule = rng.choice([MEMBERS_FIRST] * 7 + [GUARDED_DUELS])
+    if rng.random() < 0.6:
         council = dataclasses.replace(council, **any_council(rng))
         council.rule = rng.choice([council.rule] * 3 + [rng.randint(1, 10)])
     council.structured = rng.random() < 0.4
@@ -61,7 +62,6 @@ def random_round(rng):
         overall = number(8, rng.choice([0, 14_000, 18_000])) if rng.random() < 0.2 else b""
         return old_judge(member, author) + text_field(7, claim) + overall
 
-    council.version = council.version if is_shaped else rng.choice([4, 5, 8])
     if rng.random() < 0.05:
         council.candidates = [plain() for _ in range(rng.randint(1, 5))]
     judges = council.panel(SHEETS)
@@ -84,7 +84,7 @@ class Version4(VerifierTest):
         self.assertEqual(seen["contested"], {None, False, True})
 
     def test_normal_spellings(self):
-        council = Council(2, MEMBERS_FIRST, 4, structured=True)
+        council = Council(2, structured=True)
         for values in VALUES:
             text = f"[{','.join(values)}]"
             with self.subTest(text=text[:80]):
@@ -127,7 +127,7 @@ class Version4(VerifierTest):
         return {name: base64.b64encode(data).decode() for name, data in parts.items()}
 
     def test_a_receipt_does_not_pass_for_a_withheld_call(self):
-        council = Council(1, MEMBERS_FIRST, 4, tools=tool("pay"))
+        council = Council(1, tools=tool("pay"))
         call = Answer(calls=[("pay", "{}")])
         calls = [{"type": "function", "function": {"name": "pay", "arguments": "{}"}}]
         message = {"role": "assistant", "tool_calls": calls}
@@ -151,9 +151,10 @@ class Version4(VerifierTest):
     def test_a_receipt_does_not_show_whether_a_missing_judge_holds_a_call(self):
         answers = dict.fromkeys(range(4), Answer(calls=[("pay", "{}")]))
         for guard, absent, may_be_held in (2, [3], True), (2, [], False), (0, [3], False):
-            council = Council(4, MEMBERS_FIRST, 4, tools=guarded("pay", guard))
+            council = Council(4, tools=guarded("pay", guard))
             forged = concluded(self.page, council.round(answers, lambda *_: entry(20), absent))
             without = as_json(parts_of(forged))
+            del without["delivery"]
             whole = without | {"delivery": self.receipt(forged, withheld=False)["delivery"]}
             report = self.decentctl(json.dumps(whole).encode(), roster=False)
             self.assertEqual((report["delivered"], report["may_be_held"]), (True, may_be_held))
