@@ -1,6 +1,7 @@
 # Only http_connection*.cc and http_server.cc include the HTTP library.
 decentd_library(http
   SOURCES
+    connection_owner.cc
     http_connection.cc
     http_connection_reply.cc
     http_server.cc

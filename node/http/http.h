@@ -2,6 +2,8 @@
 // has one request, because a round takes much longer than a handshake.
 #pragma once
 
+#include <sys/types.h>
+
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -26,6 +28,7 @@ struct HttpRequest {
   bool is_retry = false;  // the client's library marks it (x-stainless-retry-count)
   std::string body;
   bool from_operator = false;  // over the operator's socket, which only the node's user can open
+  std::optional<uid_t> user;   // of this machine, who has opened the TCP connection, if known
 };
 
 struct HttpReply {

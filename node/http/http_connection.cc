@@ -14,6 +14,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "node/http/connection_owner.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -40,6 +41,7 @@ HttpConnection::HttpConnection(std::shared_ptr<HttpShared> shared, ClientSocket:
       later_(socket_.get_executor()),
       buffer_(shared_->limits.header_bytes + kReadBytes) {
   request_.from_operator = from_operator;
+  request_.user = OwnerOfOtherEnd(socket_.plain().native_handle());
 }
 
 HttpConnection::~HttpConnection() {

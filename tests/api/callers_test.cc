@@ -2,6 +2,7 @@
 #include "node/api/routes/callers.h"
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 namespace decentd {
 namespace {
@@ -10,6 +11,7 @@ HttpRequest By(const std::string& authorization, const std::string& host = "loca
   HttpRequest request;
   request.authorization = authorization;
   request.host = host;
+  request.user = geteuid();
   return request;
 }
 
@@ -32,7 +34,7 @@ TEST(Callers, AKeyIsKnownByItsDigestAndHasItsOwnLimits) {
   EXPECT_FALSE(callers.IsStranger(By("Bearer one", "council.example.org")));
 }
 
-TEST(Callers, WithoutKeysEverybodyOnThisMachineIsOneCaller) {
+TEST(Callers, WithoutKeysAllClientsAreOneCaller) {
   const Callers callers({}, {.max_body_bytes = 300});
   EXPECT_EQ(callers.CallerOf(By("")), callers.CallerOf(By("Bearer any")));
   EXPECT_EQ(callers.LimitsOf(*callers.CallerOf(By(""))).max_body_bytes, 300u);
@@ -55,8 +57,21 @@ TEST(Callers, ANodeWithoutKeysRejectsAnIssuedKeyInEachHeader) {
   EXPECT_FALSE(callers.CallerOf(both));
 }
 
+TEST(Callers, AnotherOrUnknownAccountNeedsAKey) {
+  HttpRequest request = By("Bearer one");
+  for (const std::optional<uid_t> user : {std::optional(geteuid() + 1), std::optional<uid_t>()}) {
+    request.user = user;
+    EXPECT_FALSE(Callers({}, {}).CallerOf(request));
+    EXPECT_TRUE(Callers({}, {}).IsStranger(request));
+    EXPECT_FALSE(Callers(kTwoKeys, {}).IsStranger(request));
+  }
+  request.user = 0;
+  EXPECT_FALSE(Callers({}, {}).IsStranger(request));
+}
+
 TEST(Callers, TheOperatorNeedsNoKey) {
   HttpRequest request = By("", "example.org");
+  request.user.reset();
   request.from_operator = true;
   EXPECT_EQ(Callers(kTwoKeys, {}).CallerOf(request), PublicKey{});
   EXPECT_FALSE(Callers(kTwoKeys, {}).IsStranger(request));

@@ -7,6 +7,7 @@ function(decentd_e2e_test module cost)
 endfunction()
 
 if(TARGET decentd AND TARGET decentctl)
+  decentd_e2e_test(accounts 5)
   decentd_e2e_test(busy_models 20)
   decentd_e2e_test(byzantine 15)
   decentd_e2e_test(causes 5)

@@ -10,9 +10,9 @@ import unittest
 import zipfile
 
 import roots
-from cluster import Cluster
 from fake_model import FakeModel
 from first_use import USER, FirstUse
+from http_cluster import KEY, HttpCluster
 from packages import HIGHER, archive, wheel
 from ports import free_base
 from programs import ROOT, program
@@ -190,10 +190,11 @@ class Release(unittest.TestCase):
     def test_nodes_of_both_processors_decide_together(self):
         verifiers = program("decentctl"), self.emulated("decentctl")
         for rule in "members_first", "geometric_median":
-            with FakeModel() as models, Cluster(models, rule=rule) as cluster:
+            with FakeModel() as models, HttpCluster(models, rule=rule) as cluster:
                 # The quorum of three needs a node of each kind.
                 for node in cluster.nodes[2:]:
                     node.daemon = str(self.emulated("decentd"))
+                    cluster.require_keys(node, {KEY: ""})  # qemu hides the owners of sockets
                 cluster.start()
                 for number in range(2):
                     round_id = cluster.ask(f"Why {number}?", options=["--wait-for-all"])["round_id"]

@@ -42,13 +42,13 @@ def ask(machine):
     return asked["round_id"]
 
 
-def http(machine, request, body=""):
+def http(machine, request, body="", user="root"):
     """Sends a request from inside the machine, which has no HTTP client. Returns the status and the
     whole reply."""
     text = (f"{request} HTTP/1.1\r\nHost: {HTTP}\r\nContent-Type: application/json\r\n"
             f"Content-Length: {len(body)}\r\n\r\n{body}")
     script = f"exec 3<>/dev/tcp/{HTTP.replace(':', '/')}; cat >&3; cat <&3"
-    reply = machine.run("bash", "-c", script, text=text).stdout
+    reply = machine.run("bash", "-c", script, text=text, user=user).stdout
     return int(reply.split()[1]), reply
 
 

@@ -110,6 +110,11 @@ class Systemd(unittest.TestCase):
         self.assertEqual((self.shown("Result"), self.shown("ExecMainStatus")), ("success", "0"))
         self.assertEqual(self.shown("NRestarts"), "0")
 
+    def test_only_root_and_the_service_user_need_no_key(self):
+        self.start()
+        for user, status in ("root", 200), ("decentd", 200), ("4321", 401), ("nobody", 401):
+            self.assertEqual(http(self.machine, "GET /v1/rounds", user=user)[0], status, user)
+
     def test_a_reload_applies_a_limit_and_rejects_a_wrong_file(self):
         self.start()
         pid, config = self.shown("MainPID"), f"{CONFIG}/node.yaml"

@@ -70,6 +70,7 @@ function showForm() {
     document.getElementById('main').focus();
   };
   fill(box, h('h2', { id: 'key-title' }, 'This node requires an API key'),
+    h('p', {}, 'Its operator creates one with ', h('code', {}, 'decentctl access add'), '.'),
     refused &&
       h('p', { class: 'notice error', role: 'alert' },
         'The node rejected this key. Check that it is complete, or ask the node\'s operator for ',

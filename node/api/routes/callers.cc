@@ -1,6 +1,7 @@
 #include "node/api/routes/callers.h"
 
 #include <openssl/crypto.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <string>
@@ -54,6 +55,7 @@ void Callers::Replace(ApiKeys api_keys, ClientLimits limits, bool needs_key) {
 
 std::optional<PublicKey> Callers::CallerOf(const HttpRequest& request) const {
   if (request.from_operator) return PublicKey{};
+  if (ByOtherAccount(request)) return std::nullopt;
   const std::vector<std::string> keys = KeysOf(request);
   const auto is_issued = [](const std::string& key) { return key.starts_with(kIssuedKeyPrefix); };
   if (!needs_key_ && std::ranges::none_of(keys, is_issued)) return PublicKey{};
@@ -76,6 +78,11 @@ std::optional<PublicKey> Callers::OwnerOf(const std::string& key) const {
 
 bool Callers::ByForeignName(const HttpRequest& request) const {
   return !needs_key_ && !request.from_operator && !IsLocalName(request.host);
+}
+
+bool Callers::ByOtherAccount(const HttpRequest& request) const {
+  constexpr uid_t kRoot = 0;
+  return !needs_key_ && !request.from_operator && request.user != geteuid() && request.user != kRoot;
 }
 
 ClientLimits Callers::LimitsOf(const PublicKey& caller) const {

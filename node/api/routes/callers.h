@@ -28,12 +28,15 @@ class Callers {
   void Replace(ApiKeys api_keys, ClientLimits limits, bool needs_key);
 
   // The client: the digest of its API key, or zeros if the request needs none. Nothing if the key is
-  // missing or wrong. A node without keys rejects only issued ones, whose limits it cannot apply.
+  // missing or wrong. A node without keys rejects other accounts, and issued keys, whose limits it
+  // cannot apply.
   std::optional<PublicKey> CallerOf(const HttpRequest& request) const;
   // Without API keys, requests must be for a loopback name. Otherwise a web page whose name resolves
   // to this machine could send requests (DNS rebinding).
   bool ByForeignName(const HttpRequest& request) const;
-  // Either of the two. Such clients can only use open routes.
+  // Without API keys, requests must be known to come from this node's user or from root.
+  bool ByOtherAccount(const HttpRequest& request) const;
+  // Any of the three. Such clients can only use open routes.
   bool IsStranger(const HttpRequest& request) const {
     return ByForeignName(request) || !CallerOf(request);
   }

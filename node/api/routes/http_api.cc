@@ -81,6 +81,17 @@ HttpReply WrongKey(const Callers& callers, const HttpRequest& request) {
   return ErrorFor(request, error);
 }
 
+// With status 401, because the remedy is a key, for which the chat then asks.
+HttpReply OtherAccount(const HttpRequest& request) {
+  return ErrorFor(
+      request, {.status = 401,
+                .message = Concat("without API keys, this node accepts only its own user and root, but ",
+                                  request.user ? "another account has opened this connection"
+                                               : "it cannot tell who has opened this connection",
+                                  "; the node's user can create a key with 'decentctl access add'"),
+                .code = "account_not_allowed"});
+}
+
 HttpReply WrongMethod(const HttpRequest& request, const std::string& allowed) {
   HttpReply reply = ErrorFor(request, {.status = 405,
                                        .message = absl::StrCat(request.path, " supports ", allowed),
@@ -266,6 +277,7 @@ struct HttpApi::Impl {
                                   "if a proxy forwards requests, set http.api_keys",
                        .code = "host_not_allowed"});
     }
+    if (callers.ByOtherAccount(request)) return OtherAccount(request);
     if (!caller) return WrongKey(callers, request);
     if (route == nullptr) {
       const std::string allowed = router.Allowed(request.path, request.from_operator);

@@ -328,7 +328,7 @@ ExitCode ListAccessKeys(const AccessRun& run) {
     run.context.out << DumpJson({{"needs_key", needs_key}, {"keys", list}});
   } else if (keys.empty()) {
     run.context.err << "No API key is listed, and "
-                    << (needs_key ? "clients need one" : "local clients need none")
+                    << (needs_key ? "clients need one" : "the node's user needs none")
                     << ". To add one, run 'decentctl access add NAME'.\n";
   } else {
     run.context.out << table.ToString();
