@@ -23,7 +23,7 @@ find_package(Boost 1.74 REQUIRED)  # its headers only
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 find_package(Iconv REQUIRED)
-pkg_check_modules(file_formats REQUIRED IMPORTED_TARGET expat libzip)
+pkg_check_modules(file_formats REQUIRED IMPORTED_TARGET expat libzip zlib)
 pkg_check_modules(md4c IMPORTED_TARGET md4c)
 if(NOT md4c_FOUND)
   message(WARNING "md4c is missing (Debian: libmd4c-dev), so a terminal shows Markdown as its source")

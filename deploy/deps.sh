@@ -39,6 +39,7 @@ linked=(
   prometheus-cpp-dev                            # metrics
   libutf8proc-dev                               # widths and classes of characters on a terminal
   libzip-dev libexpat1-dev                      # Office files
+  zlib1g-dev                                    # pictures as PNG
   libmd4c-dev                                   # Markdown on a terminal
 )
 # shellcheck disable=SC2034
@@ -84,6 +85,7 @@ group_library=(
   libprometheus-cpp-core1.0      # metrics
   libutf8proc2                   # characters on a terminal
   libzip4 libexpat1              # Office files
+  zlib1g                         # pictures as PNG
   libmd4c0                       # Markdown on a terminal
   libstdc++6 libgcc-s1 libc6
 )

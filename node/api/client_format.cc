@@ -26,12 +26,15 @@ void TurnIntoCheck(const Roster& roster, ChatRequest& request) {
   request.approval.reset();  // the user's last message only triggers the check
 }
 
+constexpr char kExactPictures[] = "exact_pictures";
+
 // Anthropic's clients add `beta` for features that their body states again.
 void AddIgnoredOfUrl(std::string_view url_query, std::vector<std::string>& ignored) {
   constexpr size_t kMaxParameters = 16, kMaxNameBytes = 64;
   const size_t limit = ignored.size() + kMaxParameters;
   for (const auto& [name, value] : QueryParameters(url_query)) {
-    const bool is_known = name == "drafts" || name == "utc_offset_minutes" || name == "beta";
+    const bool is_known = name == "drafts" || name == "utc_offset_minutes" || name == "beta" ||
+                          name == kExactPictures;
     if (is_known || ignored.size() == limit) continue;
     ignored.push_back("?" + OneLine(name, kMaxNameBytes));
   }
@@ -42,9 +45,13 @@ void AddIgnoredOfUrl(std::string_view url_query, std::vector<std::string>& ignor
 std::variant<ChatRequest, ApiError> ReadRequest(RequestReader read, std::string_view body,
                                                 const RequestContext& context,
                                                 std::string_view url_query) {
+  RequestContext of_url = context;
+  for (const auto& [name, value] : QueryParameters(url_query)) {
+    if (name == kExactPictures) of_url.exact_pictures = value == "true";
+  }
   try {
     JsonRequest json = JsonRequest::Read(body);
-    ChatRequest request = read(json.root(), context);
+    ChatRequest request = read(json.root(), of_url);
     if (auto error = MisplacedChoiceError(json.root().Peek(), url_query)) return *std::move(error);
     // A request names each of its stored texts, so its choice is a consent for them.
     request.Consent(request.choice());

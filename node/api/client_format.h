@@ -93,6 +93,8 @@ struct RequestContext {
   // The receivers of a summary that names none, if its round is gone.
   MemberList members_at_upgrade{};
   std::optional<MemberList> member_limit{};  // of the client's API key
+  // Pictures keep their metadata, because the client compares them with those of the proof.
+  bool exact_pictures = false;
 };
 
 // Throws Refused.

@@ -62,7 +62,8 @@ MessageDraft::MessageDraft(std::string role, bool is_new, const RequestContext& 
     : message{std::move(role), ""},
       builder_(builder),
       is_new_(is_new && message.role != "tool" && !context.only_counts),
-      read_pdf_(context.read_pdf) {}
+      read_pdf_(context.read_pdf),
+      exact_pictures_(context.exact_pictures) {}
 
 void MessageDraft::AddText(std::string_view text) {
   if (!text.empty()) Append(message.content, message.content.empty() ? "" : "\n", text);
@@ -90,14 +91,7 @@ void MessageDraft::AddFile(const Param& part, std::string_view name, std::string
   }
   absl::StatusOr<Document> file = ReadDocument(std::move(bytes), name, read_pdf_);
   const std::string label = name.empty() ? "" : Concat("(", OneLine(name, 100), ") ");
-  if (!file.ok()) {
-    const std::string problem = Concat(label, file.status().message());
-    const char* code = DocumentErrorCode(file.status());
-    if (is_new_) part.Refuse(problem, code);
-    if (builder_ != nullptr) builder_->RefuseInFirstTurn([=] { part.Refuse(problem, code); });
-    part.Warn(problem, code);
-    return LeaveOut(part, problem);
-  }
+  if (!file.ok()) return LeaveOutUnusable(part, label, file.status());
   LeaveOutEncodedPictures(*file);
   for (const DocumentWarning& warning : file->warnings) {
     part.Warn(label + warning.message, warning.code);
@@ -113,11 +107,23 @@ void MessageDraft::AddPictureBytes(const Param& part, std::string bytes) {
   } else if (PictureType(bytes).empty()) {
     LeaveOut(part, "send PNG, JPEG, GIF or WebP in base64, because the node fetches no URL");
   } else {
+    absl::StatusOr<Document> picture =
+        exact_pictures_ ? Document{PictureType(bytes), std::move(bytes)} : ReadPicture(bytes);
+    if (!picture.ok()) return LeaveOutUnusable(part, "", picture.status());
     if (is_new_ && builder_ != nullptr) builder_->NoteQuestionsPicture();
-    std::string type = PictureType(bytes);
-    message.images.push_back(
-        {std::move(type), std::move(bytes), static_cast<uint32_t>(message.content.size())});
+    message.images.push_back({std::move(picture->type), std::move(picture->content),
+                              static_cast<uint32_t>(message.content.size())});
   }
+}
+
+void MessageDraft::LeaveOutUnusable(const Param& part, std::string_view label,
+                                    const absl::Status& error) {
+  const std::string problem = Concat(label, error.message());
+  const char* code = DocumentErrorCode(error);
+  if (is_new_) part.Refuse(problem, code);
+  if (builder_ != nullptr) builder_->RefuseInFirstTurn([=] { part.Refuse(problem, code); });
+  part.Warn(problem, code);
+  LeaveOut(part, problem);
 }
 
 void MessageDraft::LeaveOut(const Param& part, std::string_view advice) {

@@ -51,10 +51,13 @@ class MessageDraft {
 
  private:
   void AddPictureBytes(const Param& part, std::string bytes);
+  // As LeaveOut, with a warning. `error`: of ReadDocument.
+  void LeaveOutUnusable(const Param& part, std::string_view label, const absl::Status& error);
 
   MessageBuilder* builder_;
   bool is_new_;
   PdfReader read_pdf_;
+  bool exact_pictures_;
 };
 
 class MessageBuilder {

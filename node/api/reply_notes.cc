@@ -11,6 +11,7 @@
 #include "node/api/open_blocks.h"
 #include "node/core/limits.h"
 #include "node/core/second_pass.h"
+#include "node/documents/pictures/bare_picture.h"
 #include "node/proof/too_long.h"
 #include "node/report/merge_report.h"
 #include "node/report/summary.h"
@@ -63,7 +64,10 @@ Digest DigestOfQuestion(std::span<const ChatMessage> messages) {
     }
   }
   for (const ChatMessage& message : messages.subspan(first)) {
-    for (const Image& image : message.images) question += Sha256(image.bytes).View();
+    // A stored round can have the metadata that this request has lost.
+    for (const Image& image : message.images) {
+      question += Sha256(BarePicture(image.bytes).value_or(image.bytes)).View();
+    }
   }
   return Sha256(question);
 }

@@ -8,7 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/asking/pictures.h"
 #include "node/documents/office/office.h"
-#include "node/documents/picture_damage.h"
+#include "node/documents/pictures/bare_picture.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 
@@ -27,6 +27,14 @@ bool HasControlBytes(std::string_view bytes) {
 absl::Status UnsupportedFormat(std::string_view format) {
   return InvalidArgument("has an unsupported format (", format,
                          "); save it as PDF, DOCX, XLSX, PPTX, text in UTF-8, PNG or JPEG");
+}
+
+absl::StatusOr<Document> ReadPicture(std::string_view bytes) {
+  std::string type = PictureType(bytes);
+  if (type.empty()) return InvalidArgument("is not a PNG, JPEG, GIF or WebP picture");
+  std::optional<std::string> bare = BarePicture(bytes);
+  if (!bare) return absl::DataLossError("is a damaged or incomplete picture; get the file again");
+  return Document{std::move(type), *std::move(bare)};
 }
 
 absl::StatusOr<Document> ConvertDocument(std::string bytes, std::function<bool()> cancelled) {
@@ -50,12 +58,7 @@ absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
   if (bytes.size() > kMaxDocumentBytes) {
     return absl::ResourceExhaustedError(Concat("has more than ", kMaxDocumentBytes, " bytes"));
   }
-  if (std::string type = PictureType(bytes); !type.empty()) {
-    if (IsDamagedPicture(bytes)) {
-      return absl::DataLossError("is a damaged or incomplete picture; get the file again");
-    }
-    return Document{std::move(type), std::move(bytes)};
-  }
+  if (!PictureType(bytes).empty()) return ReadPicture(bytes);
   const std::string format = BinaryFormat(bytes);
   const bool is_known = !format.empty() && format != kUnknownBinary;
   const bool is_binary = !HasWideMark(bytes) &&

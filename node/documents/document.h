@@ -35,6 +35,9 @@ using PdfReader = std::function<absl::StatusOr<Document>(std::string bytes)>;
 // equal text. CANCELLED as soon as `cancelled` returns true.
 absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancelled = {});
 
+// The picture without its metadata, such as the place of a photo.
+absl::StatusOr<Document> ReadPicture(std::string_view bytes);
+
 // The slow part of ReadDocument, for a PDF or an Office file.
 absl::StatusOr<Document> ConvertDocument(std::string bytes, std::function<bool()> cancelled = {});
 // False if a program was missing, killed or too slow, so that a second attempt can succeed.

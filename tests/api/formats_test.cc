@@ -34,7 +34,7 @@ const Json kBodies = Json::parse(R"({
       {"role": "assistant", "content": "<think>\nThe council is asking ada.</think>\nWait.",
        "tool_calls": [{"id": "a", "function": {"name": "look", "arguments": "{\"x\":1}"}}]},
       {"role": "tool", "tool_call_id": "a", "content": [{"type": "text", "text": "é"},
-        {"type": "image_url", "image_url": {"url": "data:image/png;base64,R0lGODlh"}}]}]},
+        {"type": "image_url", "image_url": {"url": "data:image/png;base64,R0lGODlhAQABAAAAACwAAAAAAQABAAACAUQAIf4DR1BTADs="}}]}]},
   "/v1/responses": {"model": "decent", "stream": true, "reasoning": {"effort": "low"},
     "tools": [{"type": "function", "name": "look", "parameters": {"type": "object"}}],
     "tool_choice": "required", "max_output_tokens": 9, "instructions": "Be brief.", "input": [
@@ -43,7 +43,7 @@ const Json kBodies = Json::parse(R"({
       {"role": "assistant", "content": "Wait."},
       {"type": "function_call", "call_id": "b", "name": "look", "arguments": "{\"x\":1}"},
       {"type": "function_call_output", "call_id": "b", "output": [{"type": "input_text", "text": "é"},
-        {"type": "input_image", "image_url": "data:image/gif;base64,R0lGODlh"}]}]},
+        {"type": "input_image", "image_url": "data:image/gif;base64,R0lGODlhAQABAAAAACwAAAAAAQABAAACAUQAIf4DR1BTADs="}]}]},
   "/v1/messages": {"model": "decent", "stream": true, "output_config": {"effort": "low"},
     "tools": [{"name": "look", "input_schema": {"type": "object"}}],
     "tool_choice": {"type": "any"}, "max_tokens": 9, "system": "Be brief.", "messages": [
@@ -52,7 +52,7 @@ const Json kBodies = Json::parse(R"({
         {"type": "tool_use", "id": "c", "name": "look", "input": {"x": 1}}]},
       {"role": "user", "content": [{"type": "tool_result", "tool_use_id": "c", "content": [
         {"type": "text", "text": "é"},
-        {"type": "image", "source": {"type": "base64", "data": "R0lGODlh"}}]}]}]}})");
+        {"type": "image", "source": {"type": "base64", "data": "R0lGODlhAQABAAAAACwAAAAAAQABAAACAUQAIf4DR1BTADs="}}]}]}]}})");
 
 class Formats : public ::testing::TestWithParam<std::string> {
  protected:
@@ -83,11 +83,13 @@ class Formats : public ::testing::TestWithParam<std::string> {
 };
 
 TEST_P(Formats, ReadTheSameConversation) {
+  using namespace std::string_literals;
+  const std::string without_comment = "GIF89a\1\0\1\0\0\0\0,\0\0\0\0\1\0\1\0\0\2\1D\0;"s;
   Conversation expected{
       .messages = {{"system", "Be brief."},
                    {"user", "Hi", {}, "", true},
                    {"assistant", "Wait.", {{"call_1", "look", R"({"x":1})"}}},
-                   {"tool", "é", {}, "call_1", false, {{"image/gif", "GIF89a", 2}}}},
+                   {"tool", "é", {}, "call_1", false, {{"image/gif", without_comment, 2}}}},
       .offer = {{{"look", "", R"({"type":"object"})"}}, ToolUse::kRequired}};
   expected.sampling.max_tokens = 9;
   expected.sampling.reasoning_effort = "low";

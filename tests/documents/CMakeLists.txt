@@ -1,2 +1,3 @@
-decentd_test(documents_test SOURCES document_test.cc encoded_pictures_test.cc tables_test.cc
-  DEPS documents json)
+decentd_test(documents_test
+  SOURCES bare_picture_test.cc document_test.cc encoded_pictures_test.cc tables_test.cc
+  DEPS documents json PkgConfig::file_formats)

@@ -2,6 +2,8 @@
 // part of an intact one.
 #include "node/documents/office/office.h"
 #include "node/documents/office/package.h"
+#include "node/documents/pictures/bare_picture.h"
+#include "node/documents/pictures/picture_tags.h"
 #include "node/text/text.h"
 #include "tests/fuzz/target.h"
 
@@ -17,6 +19,17 @@ std::string ArchiveOf(std::string_view part) {
   return office::Packed({{"a", part}, {"_rels/.rels", links}, {"_rels/a.rels", links}});
 }
 
+// One picture of each format, and a colour profile.
+std::vector<std::string> PictureSeeds() {
+  using namespace std::string_literals;
+  return {
+      "\377\330\377\341\0\36Exif\0\0II*\0\10\0\0\0\1\0\22\1\3\0\1\0\0\0\6\0\0\0\377\342\0\21ICC_PROFILE\0\1\1p\377\332\0\2xy\377\331"s,
+      "\211PNG\15\12\32\12\0\0\0\0IHDR\250\241\256\12\0\0\0\14iCCPp\0\0x\234+\0\0\0q\0qO\300S\177\0\0\0\1IDATpx=\14\324\0\0\0\0IEND\256B`\202"s,
+      "RIFFL\0\0\0WEBPVP8X\12\0\0\0\2wwwwwwwwwANMF$\0\0\0ffffffffffffffffALPH\1\0\0\0a\0VP8 \1\0\0\0p\0EXIF\2\0\0\0MM"s,
+      "GIF89a\1\0\1\0\0\0\0!\377\13NETSCAPE2.0\3\1\0\0\0!\371\4ctrl\0,\0\0\0\0\1\0\1\0\0\2\1D\0;"s,
+      std::string(128, 'h') + "\0\0\0\1rTRC\0\0\0\220\0\0\0\4curv"s};
+}
+
 void ReadUsersFile(std::string_view input) {
   const std::string archive = ArchiveOf(input);
   const auto without_poppler = [](const std::string& bytes) { return ReadOffice(bytes); };
@@ -24,6 +37,10 @@ void ReadUsersFile(std::string_view input) {
                            ReadOffice(archive), ReadSheet(archive, "")}) {
     Require(!file.ok() || file->is_picture() || IsValidUtf8(file->content));
   }
+  const std::optional<std::string> bare = BarePicture(input);
+  Require(!bare || BarePicture(*bare) == bare);
+  const std::string profile = pictures::BareColourProfile(input);
+  Require(pictures::BareColourProfile(profile) == profile);
 }
 
 }  // namespace
@@ -37,6 +54,10 @@ Target Documents() {
        R"(<presentation show="0"><sldId r:id="styles"/><sp><p><r><t>a</t></r></p></sp><pic/></presentation>)"}) {
     Require(ReadOffice(ArchiveOf(part)).ok());
     target.seeds.insert(target.seeds.end(), {part, ArchiveOf(part)});
+  }
+  for (const std::string& picture : PictureSeeds()) {
+    Require(BarePicture(picture) || !pictures::BareColourProfile(picture).empty());
+    target.seeds.push_back(picture);
   }
   return target;
 }

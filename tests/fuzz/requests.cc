@@ -40,7 +40,7 @@ Target Requests() {
               R"(/v1/chat/completions
 {"model":"decent","tools":[{"type":"function","function":{"name":"f","parameters":{}}}],
 "tool_choice":{"type":"function","function":{"name":"f"}},"messages":[
-{"role":"user","content":[{"type":"image_url","image_url":{"url":"data:image/gif;base64,R0lGODlh"}}]},
+{"role":"user","content":[{"type":"image_url","image_url":{"url":"data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAUQAOw=="}}]},
 {"role":"assistant","tool_calls":[{"id":"a","function":{"name":"f","arguments":"{}"}}]},
 {"role":"tool","tool_call_id":"a","content":[{"type":"text","text":"é"}]}]})",
               R"(/v1/responses
@@ -56,7 +56,7 @@ Target Requests() {
 {"role":"user","content":"b"},
 {"role":"assistant","content":[{"type":"tool_use","id":"c","name":"f","input":{"x":1}}]},
 {"role":"user","content":[{"type":"tool_result","tool_use_id":"c","is_error":true,"content":[
-{"type":"image","source":{"type":"base64","data":"R0lGODlh"}}]}]}]})",
+{"type":"image","source":{"type":"base64","data":"R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAUQAOw=="}}]}]}]})",
               R"(/v1/judgements
 {"question":"a","min_score":15,"answers":["b",{"content":"c"}]})"}};
 }

@@ -15,13 +15,14 @@ from cluster import version_in
 from fake_model import ANSWER, FakeModel
 from http_client import get
 from http_cluster import CHAT, question
+from picture_files import png
 from planted_members import write_questions
 from programs import wait_until
 from releases import BEFORE_GUARD, PREVIOUS, edit, move_places
 from reviewers import Reviewers
 from up_home import PORTS, THREE, Home
 
-PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(256))
+PICTURE = png()
 # Nodes store it in about ten parts.
 LARGE_QUESTION = "".join(f"Line {number} of a long report.\n" for number in range(1_200))
 QUESTIONS, ASKED = 5, 3  # of `evaluate` and `batch`; they have no proof of the last asked question

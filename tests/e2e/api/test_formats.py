@@ -7,6 +7,7 @@ import unittest
 
 from fake_model import ANSWER, JUDGE
 from http_cluster import KEY, HttpClient, HttpCluster, authorized, error_code, question
+from picture_files import png
 from sdk_clients import MISSING, Messages, data_url, official_clients, user
 from shared_cluster import SharedCluster
 
@@ -16,7 +17,7 @@ if not MISSING:
 
 QUESTION = [user("What is 17 + 25?")]
 STEP = {"type": "object", "properties": {"number": {"type": "integer"}}}
-PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(256))
+PICTURE = png()
 
 
 @unittest.skipIf(MISSING, MISSING)
@@ -162,7 +163,7 @@ class Formats(SharedCluster):
                     self.assertEqual(error["code"], "unsupported_parameter")
 
     def test_the_end_of_a_stream_can_be_longer_than_the_queue_for_slow_clients(self):
-        picture = self.messages.picture(data_url(PICTURE + bytes(3_500_000)))
+        picture = self.messages.picture(data_url(png(8_000, 3_500, level=0)))
         reply = self.messages.ask([user([picture])], True, "decent-1", receipt=True)
         self.assertGreater(len(reply.extras["receipt"]["query"]), 4 << 20)
 

@@ -7,6 +7,7 @@ import zlib
 
 from fake_model import text_of
 from http_cluster import CHAT, HttpCluster, error_code, events, question
+from picture_files import png
 from sdk_clients import MISSING, data_url, official_clients, user
 from shared_cluster import SharedCluster
 
@@ -253,7 +254,7 @@ class Compaction(OneNode):
         self.assertIn(self.models.answer_of(0), summary)
 
     def test_the_route_returns_the_input_of_the_next_request(self):
-        picture = self.responses.picture(data_url(b"GIF89a"))
+        picture = self.responses.picture(data_url(png()))
         parts = [{"type": "input_text", "text": text} for text in ("See", "it")]
         parts.insert(1, picture)
         body = {"model": "decent", "instructions": "Old", "input": [*WORK, user(parts)]}
@@ -264,7 +265,7 @@ class Compaction(OneNode):
         self.assertEqual(types, ["message"] * 3 + ["compaction"])
         kept = reply["output"][2]["content"]
         self.assertEqual([part.get("text") for part in kept], ["See", None, "it"])
-        self.assertEqual(kept[1]["image_url"], "data:image/gif;base64,R0lGODlh")
+        self.assertEqual(kept[1]["image_url"], data_url(png()))
         # A second compaction replaces the first summary.
         self.models.answer_with(0, "The answer of model 0, again.")
         body = {"model": "decent", "input": [*reply["output"][:2], reply["output"][-1]]}

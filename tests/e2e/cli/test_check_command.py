@@ -11,6 +11,7 @@ from exit_statuses import LOW_CONFIDENCE, ERROR, FAILED, FINDINGS, INCOMPLETE, N
 from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
 from http_client import get
 from office_files import docx, paragraph
+from picture_files import png
 from programs import decentctl, decentctl_json
 from ranking_models import RankingModels, rank_only
 from tallies import counted
@@ -20,7 +21,7 @@ from up_home import Home
 QUESTION, WRONG, RIGHT = "What is the dose?", "Take 0.5 mg daily.", "Take 5 mg daily."
 MODELS = ["llama", "gpt", "qwen"]
 FOREIGN_WORDS = r"(?i)\bwin|\bwon\b|\blost\b|merge|second pass|first round|Reply to the message"
-PICTURE = bytes.fromhex("89504e470d0a1a0a0000000d49484452000000010000000108060000001f15c489")
+PICTURE = png()
 
 
 class Doctors(FakeModel):

@@ -27,6 +27,7 @@ from exit_statuses import (
 )
 from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
 from http_client import get
+from picture_files import png
 from ports import free_ports
 from programs import concurrently, wait_until
 from terminal import COLUMNS, on_terminal
@@ -35,7 +36,7 @@ from up_home import THREE, Home
 LINE = "── "
 ESSAY = "## Locks\n\n- " + "A shared counter needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
 RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
-PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(40)
+PICTURE = png()
 
 
 class Programmers(FakeModel):

@@ -11,10 +11,8 @@ import random
 import re
 import signal
 import socket
-import struct
 import time
 import unittest
-import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 import test_spending
@@ -22,6 +20,7 @@ from counted_models import set_concurrency
 from exit_statuses import FAILED, REFUSED
 from fake_model import ANSWER, JUDGE
 from http_cluster import CHAT, KEY, HttpClient, HttpCluster, authorized, error_code, question
+from picture_files import png
 from programs import decentctl_json, environment, program, wait_until
 from terminal import on_terminal
 from unkind_provider import PRICES, WRITTEN_USD, UnkindProvider
@@ -43,12 +42,7 @@ def setUpModule():
 
 def photo(width=4032, height=3024):
     """A black PNG, as a part of a message."""
-    header = b"IHDR" + struct.pack(">IIB4x", width, height, 1)
-    pixels = b"IDAT" + zlib.compress(bytes((1 + width // 8) * height))
-    file = b"\x89PNG\r\n\x1a\n"
-    for chunk in header, pixels, b"IEND":
-        file += struct.pack(">I", len(chunk) - 4) + chunk + struct.pack(">I", zlib.crc32(chunk))
-    url = "data:image/png;base64," + base64.b64encode(file).decode()
+    url = "data:image/png;base64," + base64.b64encode(png(width, height)).decode()
     return {"type": "image_url", "image_url": {"url": url}}
 
 

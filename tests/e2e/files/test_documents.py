@@ -14,6 +14,7 @@ from exit_statuses import USAGE
 from fake_model import JUDGE, text_of
 from http_cluster import CHAT, HttpCluster, error_code, question
 from pdf_files import HELVETICA, PICTURE, encrypted, lines_of, pdf, scan
+from picture_files import png
 from programs import decentctl, wait_until
 from sdk_clients import MISSING, Chat, Messages, Responses, data_url, user
 from shared_cluster import SharedCluster
@@ -190,6 +191,35 @@ class Documents(SharedCluster):
         as_image = self.models.last_question["messages"]
         self.ask("Why?", "--file", self.file("a.txt", GIF))
         self.assertEqual(self.models.last_question["messages"], as_image)
+
+    def test_each_way_removes_the_metadata_of_a_picture(self):
+        photo = png(chunks=[b"tEXtPlace\0Berlin"]) + b"a video"
+        file = self.file("photo.png", photo)
+
+        def post(part, url=CHAT):
+            return self.cluster.call("POST", url, question(user([part])))[2]
+
+        def picture(content):
+            return {"type": "image_url", "image_url": {"url": data_url(content)}}
+
+        def sent():
+            parts = self.models.last_question["messages"][-1]["content"]
+            self.models.last_question = None
+            return [part for part in parts if part["type"] == "image_url"]
+
+        for option in "--file", "--image":
+            self.ask("Where?", option, file)
+            self.assertEqual(sent(), [picture(png())], option)
+            self.ask("Where?", option, self.file("cut.png", photo[:-20]), expect=USAGE)
+        self.mcp([file], cwd=file.parent)
+        self.assertEqual(sent(), [picture(png())])
+        for part in picture(photo), part_for(Chat, photo):
+            post(part)
+            self.assertEqual(sent(), [picture(png())])
+        self.assertEqual(error_code(post(picture(photo[:-20]))), "file_damaged")
+        self.assertIsNone(self.models.last_question)
+        post(picture(photo), f"{CHAT}?exact_pictures=true")
+        self.assertEqual(sent(), [picture(photo)])
 
     def test_an_unusable_file_is_named_before_a_model_is_asked(self):
         for code, content in UNUSABLE.items():

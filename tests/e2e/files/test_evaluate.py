@@ -12,6 +12,7 @@ from unittest import mock
 from cluster import Cluster
 from exit_statuses import CONFIGURATION, ERROR, FAILED, REFUSED, USAGE, WITHHELD
 from fake_model import ANSWER, JUDGE, verdict
+from picture_files import png
 from planted_members import PlantedMembers, write_questions
 from programs import decentctl, decentctl_json, environment, program, wait_until
 from terminal import on_terminal
@@ -298,10 +299,10 @@ class Evaluate(unittest.TestCase):
         command = ["ask", "What is this?", "--image", self.file, *self.cluster.at()]
         self.file.write_text("no picture")
         decentctl(*command, expect=USAGE)
-        self.file.write_bytes(picture := b"GIF89a" + bytes(range(256)))
+        self.file.write_bytes(picture := png())
         proof = self.file.with_suffix(".bundle")
         decentctl(*command, "--save", proof)
-        self.assertIn(b"image/gif", proof.read_bytes())
+        self.assertIn(b"image/png", proof.read_bytes())
         self.assertIn(picture, proof.read_bytes())
 
 

@@ -5,6 +5,7 @@ import unittest
 
 from fake_model import ANSWER, JUDGE, tool_call
 from http_cluster import CHAT, KEY, authorized
+from picture_files import png
 from provider_rules import PROVIDERS
 from sdk_clients import data_url, user
 from test_providers import PICTURE, SCHEMA, Council
@@ -51,7 +52,7 @@ class OneBlindMember(Council):
         self.assertEqual(failed.exception.code, "too_few_sheets")
 
     def test_a_server_with_a_limit_still_gets_the_newest_picture(self):
-        chat, newest = self.clients[0], data_url(PICTURE + b"new")
+        chat, newest = self.clients[0], data_url(png(2, 2))
         for kind in ANSWER, JUDGE:
             self.models.mishaps[0, kind] = [
                 (400, {"message": "At most 1 image(s) may be provided"})

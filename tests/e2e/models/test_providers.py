@@ -10,6 +10,7 @@ from cluster import set_models
 from fake_model import ANSWER, JUDGE
 from fake_providers import PROVIDER_KEY, STEPS, FakeProviders
 from http_cluster import CHAT, KEY, HttpCluster, authorized, question
+from picture_files import png
 from programs import decentctl
 from provider_rules import MISSING, PROVIDERS, check_anthropic
 from sdk_clients import data_url, official_clients, user
@@ -21,7 +22,7 @@ SCHEMA = {
     "properties": {"number": {"$ref": "#/$defs/count"}},
     "required": ["number"],
 }
-PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(64))
+PICTURE = png()
 DEADLINES = {"soft": "50s", "hard": "60s"}
 BUDGET = 7_000  # tokens
 

@@ -17,8 +17,10 @@ import small_model
 from fake_model import FakeModel, schema_in_prompt, tool_call
 from http_client import get
 from http_cluster import CHAT, HttpCluster, error_code, events, question
+from picture_files import png
 from ports import free_ports
 from programs import wait_until
+from sdk_clients import data_url
 
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
 SERVERS = pathlib.Path(
@@ -38,9 +40,7 @@ STEP = [
 ]
 PICTURE = {
     "role": "user",
-    "content": [
-        {"type": "image_url", "image_url": {"url": "data:image/png;base64,iVBORw0KGgoAAAAN"}}
-    ],
+    "content": [{"type": "image_url", "image_url": {"url": data_url(png())}}],
 }
 REPLY = {"role": "assistant", "content": "Fine."}
 # With this form, the small model cannot reply with an empty text.

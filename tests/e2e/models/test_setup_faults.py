@@ -6,7 +6,6 @@ import socket
 import struct
 import threading
 import unittest
-import zlib
 from http.server import ThreadingHTTPServer
 
 from canned_server import canned_server
@@ -14,6 +13,7 @@ from connect_proxy import ConnectProxy
 from exit_statuses import CONFIGURATION, USAGE
 from fake_model import ANSWER, JUDGE, FakeModel, tool_call
 from http_client import get
+from picture_files import png
 from programs import wait_until
 from up_home import THREE, Home
 
@@ -25,15 +25,6 @@ CHAT_REPLY = {"choices": [{"message": {"content": "Paris."}, "finish_reason": "s
 def post(url, body):
     status, _, text = get(url, body=body)
     return status, json.loads(text)
-
-
-def png(width, height):
-    def chunk(data):
-        return struct.pack(">I", len(data) - 4) + data + struct.pack(">I", zlib.crc32(data))
-
-    header = b"IHDR" + struct.pack(">IIBBBBB", width, height, 1, 0, 0, 0, 0)
-    pixels = b"IDAT" + zlib.compress(bytes((1 + (width + 7) // 8) * height))
-    return b"\x89PNG\r\n\x1a\n" + chunk(header) + chunk(pixels) + chunk(b"IEND")
 
 
 def pictures_in(value):

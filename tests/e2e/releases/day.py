@@ -26,10 +26,11 @@ from finders import DIFF, finding
 from hook_events import event
 from http_cluster import CHAT, question
 from office_files import docx, paragraph
+from picture_files import png
 
 ALL = ALICE, BOB, CAROL = range(3)
 RESPONSES, MESSAGES = "/v1/responses", "/v1/messages"
-PICTURE = bytes.fromhex("89504e470d0a1a0a0000000d49484452000000010000000108060000001f15c489")
+PICTURE = png()
 SCHEMA = {
     "type": "object",
     "properties": {"answer": {"type": "string"}},

@@ -235,7 +235,9 @@ class Asking {
 
   async send() {
     const body = await requestOf(this.turns);
-    const path = `/v1/chat/completions?drafts=true&utc_offset_minutes=${-new Date().getTimezoneOffset()}`;
+    // The page has removed the pictures' metadata, and compares their bytes with the proof.
+    const path = '/v1/chat/completions?drafts=true&exact_pictures=true' +
+      `&utc_offset_minutes=${-new Date().getTimezoneOffset()}`;
     const events = postForEvents(path, body, this.key, this.signal);
     for await (const { comment, data } of events) {
       await this.note(data?.id?.replace('chatcmpl-', '') ?? comment.replace('round ', ''));

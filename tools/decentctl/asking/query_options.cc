@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/asking/pictures.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/text/encoding.h"
@@ -114,13 +113,13 @@ absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOpti
   query.candidates = *std::move(candidates);
   std::vector<Image> images;
   for (const std::string& file : options.images) {
-    absl::StatusOr<std::string> bytes = ReadFileBytes(file, limits::kMaxQueryBytes);
+    absl::StatusOr<std::string> bytes = ReadFileBytes(file, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
-    const std::string type = PictureType(*bytes);
-    if (type.empty()) {
-      return absl::InvalidArgumentError(file + ": expected a picture as PNG, JPEG, GIF or WebP");
+    absl::StatusOr<Document> picture = ReadPicture(*bytes);
+    if (!picture.ok()) {
+      return absl::InvalidArgumentError(absl::StrCat(file, " ", picture.status().message()));
     }
-    images.push_back({type, *std::move(bytes)});
+    images.push_back({std::move(picture->type), std::move(picture->content)});
   }
   std::vector<Image>& of_files = text.Edit().back().images;
   of_files.insert(of_files.begin(), images.begin(), images.end());
