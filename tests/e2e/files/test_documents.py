@@ -97,8 +97,9 @@ class Documents(SharedCluster):
     def ask(self, *arguments, **options):
         return decentctl("ask", *arguments, "-q", *self.cluster.at(), **options)
 
-    def mcp(self, files, *arguments, **options):
-        call = {"name": "ask_council", "arguments": {"question": "Why?", "files": files}}
+    def mcp(self, files, *arguments, tool="ask_council", **options):
+        needed = {"ask_council": {"question": "Why?"}, "judge": {"question": "?", "answers": ["a"]}}
+        call = {"name": tool, "arguments": needed.get(tool, {}) | {"files": files}}
         line = json.dumps({"id": 1, "method": "tools/call", "params": call}, default=str)
         done = decentctl("mcp", *arguments, *self.cluster.at(), input=line, **options)
         return json.loads(done.stdout)["result"]
@@ -419,16 +420,43 @@ class Documents(SharedCluster):
 
     def test_an_agent_sends_only_visible_files_of_its_folders(self):
         folder = self.file("project/a.pdf", CONTRACT).parent
-        outside = self.file("project2/secret", b"secret")
+        outside = self.file("project2/notes", b"secret")
         (folder / "link").symlink_to(outside)
         hidden = self.file("project/.env", b"secret")
-        for path in outside, "../project2/secret", "link", hidden, "/dev/stdin", ".", "absent":
+        for path in outside, "../project2/notes", "link", hidden, "/dev/stdin", ".", "absent":
             self.assertTrue(self.mcp([path], cwd=folder)["isError"], path)
         self.assertTrue(self.mcp([outside], cwd="/")["isError"])
         self.assertEqual(self.models.requests, [])
         self.assertIn("page 2", self.mcp(["a.pdf"], cwd=folder)["structuredContent"]["warnings"])
         self.assertRegex(self.shown(), "(?s)" + CONTRACT_TEXT)
         self.assertFalse(self.mcp([outside], "--folder", outside.parent, cwd=folder)["isError"])
+
+    def test_an_agent_sends_no_file_with_secrets(self):
+        folder = self.file("secrets/app/notes.txt", b"text").parent
+        names = ["prod.env", "deploy/id_rsa", "TLS.KEY.bak", "secrets/db", "aws-credentials.json"]
+        for name in *names, "store/blob":
+            self.file(f"secrets/app/{name}", b"hunter2")
+        links = {
+            "a.txt": "prod.env",
+            "b.md": "a.txt",
+            "docs": "secrets",
+            "test.env": "store/blob",
+            "c.txt": "test.env",
+            "store/secrets": ".",
+        }
+        for name, target in links.items():
+            (folder / name).symlink_to(target)
+        names += ["a.txt", "b.md", "docs/db", "test.env", "c.txt", "store/secrets/blob"]
+        names += ["./store/../prod.env", "../app/prod.env", folder / "prod.env", "prod.env\0.md"]
+        for name in names:
+            self.assertTrue(self.mcp(["notes.txt", name], cwd=folder)["isError"], name)
+        for tool in "judge", "review":
+            self.assertTrue(self.mcp(["c.txt"], tool=tool, cwd=folder)["isError"], tool)
+        self.assertTrue(self.mcp([folder / "prod.env"], "--folder", folder)["isError"])
+        self.assertEqual(self.models.requests, [])
+        # Neither a folder above the project nor code that handles secrets counts.
+        code = self.file("secrets/app/secrets/vault.py", b"pass")
+        self.assertFalse(self.mcp(["notes.txt", code], cwd=folder)["isError"])
 
 
 if __name__ == "__main__":

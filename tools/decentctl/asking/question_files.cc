@@ -8,6 +8,7 @@
 #include "node/documents/document.h"
 #include "node/documents/encoded_pictures.h"
 #include "node/text/text.h"
+#include "tools/decentctl/secrets/secret_files.h"
 
 namespace decentd {
 namespace {
@@ -30,6 +31,24 @@ absl::StatusOr<Document> ReadAttachedFile(const Context& context, const std::str
   LeaveOutEncodedPictures(*file, numbers);
   for (const DocumentWarning& one : file->warnings) context.Warn(Concat(path, " ", one.message));
   return file;
+}
+
+// Whether the path, a link on the way, or the file itself has the name of a secret. The folders
+// above `folder` do not count. REQUIRES: the path leads to a file.
+bool LeadsThroughSecretName(const std::string& path, const std::filesystem::path& folder) {
+  namespace fs = std::filesystem;
+  constexpr int kMaxLinks = 40;
+  std::error_code error;
+  fs::path step = fs::absolute(path, error);
+  for (int links = 0; links <= kMaxLinks; ++links) {
+    const fs::path resolved = fs::canonical(step.parent_path(), error) / step.filename();
+    for (const fs::path& name : {step.lexically_normal(), resolved}) {
+      if (IsSecretFile(name.lexically_relative(folder).native())) return true;
+    }
+    if (!fs::is_symlink(resolved, error)) return false;
+    step = resolved.parent_path() / fs::read_symlink(resolved, error);
+  }
+  return true;
 }
 
 }  // namespace
@@ -62,17 +81,26 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
   return absl::OkStatus();
 }
 
-absl::Status CheckInFolders(const std::string& path, std::vector<std::string> folders) {
+absl::Status CheckAgentMaySend(const std::string& path, std::vector<std::string> folders) {
   namespace fs = std::filesystem;
+  // The system would ignore the rest of the name, but the checks below would not.
+  if (path.find('\0') != path.npos) return InvalidArgument("a path has a null character");
   std::error_code error;
   const fs::path file = fs::canonical(path, error);
   if (error) return absl::NotFoundError(Concat("cannot read ", path, ": ", error.message()));
   if (folders.empty() && fs::current_path(error) != "/") folders.emplace_back(".");
+  bool is_secret = false;
   for (const std::string& folder : folders) {
     // A path outside the folder begins with "..".
-    const fs::path inside = file.lexically_relative(fs::canonical(folder, error));
+    const fs::path root = fs::canonical(folder, error), inside = file.lexically_relative(root);
     const bool hidden = ("/" + inside.string()).find("/.") != std::string::npos;
-    if (!inside.empty() && !hidden && fs::is_regular_file(file, error)) return absl::OkStatus();
+    if (inside.empty() || hidden || !fs::is_regular_file(file, error)) continue;
+    is_secret = LeadsThroughSecretName(path, root);
+    if (!is_secret) return absl::OkStatus();
+  }
+  if (is_secret) {
+    return absl::PermissionDeniedError(
+        Concat(path, " has the name of a file with secrets, or leads to one, so it was not sent"));
   }
   return absl::PermissionDeniedError(
       Concat(path, " is hidden, outside the allowed folders, or not a regular file; the user can ",

@@ -24,7 +24,8 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
                          bool names_all = false);
 
 // PERMISSION_DENIED unless the path leads to a regular file in one of the folders, without hidden
-// names on the way. An empty list stands for the current folder, unless that is the root.
-absl::Status CheckInFolders(const std::string& path, std::vector<std::string> folders);
+// names or those of secrets on the way. An empty list stands for the current folder, unless that is
+// the root.
+absl::Status CheckAgentMaySend(const std::string& path, std::vector<std::string> folders);
 
 }  // namespace decentd

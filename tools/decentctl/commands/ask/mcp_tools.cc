@@ -134,7 +134,7 @@ Json CallReview(const AskOptions& asking, const McpOptions& online, const Invoca
   options.system = arguments.value("prompt", "");
   options.files = arguments.value("files", std::vector<std::string>());
   for (const std::string& file : options.files) {
-    const absl::Status allowed = CheckInFolders(file, online.folders);
+    const absl::Status allowed = CheckAgentMaySend(file, online.folders);
     if (!allowed.ok()) return ToolResult(MessageOf(allowed), true);
   }
   std::ostringstream err;
@@ -272,7 +272,7 @@ Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const J
   ChatMessage question{"user", arguments.value("question", "")};
   const auto files = arguments.value("files", std::vector<std::string>());
   absl::Status valid = CheckQuestion("'question'", question.content);
-  for (const std::string& file : files) valid.Update(CheckInFolders(file, online.folders));
+  for (const std::string& file : files) valid.Update(CheckAgentMaySend(file, online.folders));
   if (valid.ok()) valid = AppendFiles(context, files, question);
   if (!valid.ok()) return ToolResult(MessageOf(valid), true);
   const auto result = Inquire(context, options, TextOfQuestion(options, std::move(question)));
