@@ -159,7 +159,8 @@ class Checker {
           config_.identity_key, " contains ", key->public_key.Hex(),
           "; restore the old key, or replace the card in the roster ('decentctl roster replace')");
     }
-    if (const auto changed = ChangedModelWarning(config_, node.model_family)) Warn(*changed);
+    const ChangedModels changed = FindChangedModels(config_, node.model_family);
+    if (!changed.warning.empty()) Warn(changed.warning);
     CheckRole("worker", "models.answer", node.worker, config_.answer_model.has_value());
     CheckRole("evaluator", "models.judge", node.evaluator, config_.judge_model.has_value());
     if (config_.answer_model && node.worker) {

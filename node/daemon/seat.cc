@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/asking/policies/solo.h"
+#include "node/config/model_name.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
@@ -52,13 +53,23 @@ std::string MarkOfReceiver(const ModelBackend& model) {
   return std::string(Sha256(text).View().substr(0, 16));
 }
 
-Receivers::Options ReceiversOf(const NodeConfig& config, const Roster& roster, NodeIndex self) {
+Receivers::Options ReceiversOf(const SeatEnvironment& environment, const Roster& roster,
+                               NodeIndex self) {
+  const NodeConfig& config = environment.config;
+  const std::string& family = roster.node(self).model_family;
   const Roster newest = LoadRoster(config.roster).value_or(roster);
   const std::optional<NodeIndex> now = newest.FindKey(roster.node(self).key);
+  const bool is_renamed =
+      newest.epoch() > roster.epoch() && now && newest.node(*now).model_family != family;
+  if (!is_renamed) {
+    const absl::Status recorded = RecordModelsInUse(config, family);
+    if (!recorded.ok()) Log(*environment.logger, spdlog::level::warn, {}, MessageOf(recorded));
+  }
+  const ChangedModels changed = FindChangedModels(config, family);
   return {{config.answer_model ? MarkOfReceiver(*config.answer_model) : "",
            config.judge_model ? MarkOfReceiver(config.judge_model->backend) : ""},
-          newest.epoch() > roster.epoch() && now &&
-              newest.node(*now).model_family != roster.node(self).model_family};
+          is_renamed,
+          {changed.answer, changed.judge}};
 }
 
 }  // namespace
@@ -122,7 +133,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   options.removed = removed;
   options.max_own_rounds = environment.max_open_rounds;
   options.retention = RetentionOf(config, roster);
-  options.receivers = ReceiversOf(config, roster, *self);
+  options.receivers = ReceiversOf(environment, roster, *self);
   options.spending = environment.spending;
   Output first;
   absl::StatusOr<std::unique_ptr<Replica>> replica =

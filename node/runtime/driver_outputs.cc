@@ -56,7 +56,8 @@ void Driver::ModelAnswers::Take(const RoundId& round, Phase phase, Payload paylo
 
 void Driver::Call(ModelCall& call) {
   static const Abstain kChanged{AbstainReason::kNotConfigured,
-                                "its model or server has changed, and the question can be older"};
+                                "its model or server has changed, and the question can be meant for "
+                                "the former one"};
   std::visit(
       [this](auto& a) {
         using T = std::decay_t<decltype(a)>;

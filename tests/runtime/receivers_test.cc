@@ -76,6 +76,14 @@ TEST_F(ChangedServer, ARosterWithTheFormerModelReachesNoServer) {
   EXPECT_FALSE(Answers(SignedAt(kChange + 1)));
 }
 
+TEST_F(ChangedServer, AMisnamedModelReceivesNoQueryThatChoosesMembers) {
+  Restart({.marks = {"hosted", "judge"}, .misnamed = {true, false}}, kChange);
+  Query query = SignedAt(kChange + 1);
+  EXPECT_TRUE(Answers(query));
+  query.members = {"alice", "bob"};
+  EXPECT_FALSE(Answers(query));
+}
+
 TEST_F(ChangedServer, AClockThatWasAheadCostsOneRound) {
   const int64_t now = kChange - 100 * kHour;
   EXPECT_FALSE(Answers(SignedAt(now - 1), now));

@@ -77,7 +77,8 @@ void Receivers::Record(const RoundId& round, const Query& query, int64_t now_uni
     int64_t& change = changed_unix_ms_[i];
     change = std::min(change, now_unix_ms);  // the clock can have been ahead
     const bool is_for_former_model = change != 0 && (signed_ms < change || options_.changed);
-    first.add_receivers(is_for_former_model ? "unknown" : options_.marks[i]);
+    const bool is_for_named_model = options_.misnamed[i] && !query.members.empty();
+    first.add_receivers(is_for_former_model || is_for_named_model ? "unknown" : options_.marks[i]);
   }
 }
 

@@ -23,6 +23,8 @@ class Receivers {
   struct Options {
     Marks marks{};
     bool changed = false;  // a later roster gives this node another model
+    // This roster's name means another model, so no query that chooses members is meant for it.
+    std::array<bool, 2> misnamed{};
   };
   struct Allowed {
     bool answer = true, judge = true;

@@ -8,7 +8,7 @@ import time
 import unittest
 
 from canned_server import canned_server
-from exit_statuses import CONFIGURATION, ERROR, USAGE
+from exit_statuses import CONFIGURATION, ERROR, FAILED, USAGE
 from fake_model import ANSWER, JUDGE, FakeModel
 from hook_events import event
 from http_cluster import HttpClient
@@ -16,6 +16,7 @@ from operators import Member
 from ports import free_ports
 from programs import PATIENCE_SECONDS, concurrently, decentctl, wait_until
 from shared_cluster import SharedCluster
+from shared_council import SharedCouncil
 from up_home import Home
 
 
@@ -248,6 +249,42 @@ class BehindAHub(unittest.TestCase):
         self.assertEqual(hosted.requests, [])
         alice.run("ask", "New?", "--members", "bob")
         self.assertIn((1, ANSWER), hosted.requests)
+
+
+class OutdatedName(unittest.TestCase):
+    """bob edits node.yaml, and the roster still has the name of his former model."""
+
+    def test_a_question_to_chosen_members_reaches_only_the_named_model(self):
+        council = SharedCouncil(self, "alice bob", public=("alice",))
+        alice, bob = council.found()
+        config, requests = bob.home / "node.yaml", council.models.requests
+        original = config.read_text()
+
+        def restart(text):
+            bob.kill()
+            config.write_text(text)
+            bob.run("join", "--wait", 100)
+            alice.wait(lambda: alice.status()["reachable"] == 2, "reaches bob")
+
+        def calls_of_bob(*options, expect=None):
+            requests.clear()
+            alice.run("ask", "Private?", "--wait-for-all", *options, expect=expect)
+            return {kind for node, kind in requests if node == 1}
+
+        restart(original.replace("bob1", "grok"))
+        self.assertEqual(calls_of_bob("-m", "bob1", expect=FAILED), set())
+        self.assertEqual(calls_of_bob("--members", "alice,bob"), set())
+        self.assertEqual(calls_of_bob(), {ANSWER, JUDGE})
+
+        restart("grok".join(original.rsplit("bob1", 1)))  # only the judge
+        self.assertEqual(calls_of_bob("--members", "alice,bob"), {ANSWER})
+        bob.run("roster", "propose", "--family", "ollama/bob1")
+        restart(config.read_text())
+        self.assertEqual(calls_of_bob("--members", "alice,bob"), {ANSWER, JUDGE})
+
+        restart(original.replace("bob1", "grok"))
+        council.change([bob, alice], "--family", "ollama/grok")
+        self.assertEqual(calls_of_bob("-m", "grok", expect=0), {ANSWER})
 
 
 class HookWithoutNames(unittest.TestCase):

@@ -315,8 +315,7 @@ ExitCode RunInit(InitArguments& arguments, const Context& context) {
   if (status.ok() && saved->card.empty()) {
     status = files.Made(kCardName, CreateFile(card_path, CardFile(arguments.node, own->card)));
   }
-  if (const auto written = LoadNodeConfig(config_path);
-      status.ok() && written.ok() && arguments.model) {
+  if (const auto written = LoadNodeConfig(config_path); status.ok() && written.ok()) {
     status = RecordModelName(written->config, arguments.node.model_family);
   }
   if (!status.ok()) return context.Fail(status);

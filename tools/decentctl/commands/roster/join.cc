@@ -267,8 +267,9 @@ class Joiner {
     const std::optional<NodeIndex> self = roster.FindName(config_.name);
     if (!self) return;
     const RosterNode& entry = roster.node(*self);
-    if (const auto changed = ChangedModelWarning(config_, entry.model_family)) {
-      context_.Warn(*changed);
+    const ChangedModels changed = FindChangedModels(config_, entry.model_family);
+    if (!changed.warning.empty()) {
+      context_.Warn(changed.warning);
     } else if (const absl::Status kept = RecordModelName(config_, entry.model_family); !kept.ok()) {
       context_.Warn(MessageOf(kept));
     }

@@ -161,7 +161,7 @@ bool OnlyKeepsFamily(const ProposalArguments& arguments, const NodeConfig& confi
   return self && !has_more && present->node(*self).model_family == arguments.family;
 }
 
-// Otherwise the former model would answer under the new name.
+// Until the restart, the former model does not fit the new name.
 void WarnOfEditAfterStart(const ProposalArguments& arguments, const NodeConfig& config,
                           const OperatorClient& node, const Context& context) {
   const std::string file =
@@ -192,13 +192,15 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
     return ExitCode::kOk;
   }
   if (!arguments.family.empty()) {
-    const absl::Status recorded = RecordModelName(config, arguments.family);
+    const absl::Status recorded = ConfirmModelName(config, arguments.family);
     if (!recorded.ok()) return context.Fail(recorded);
     WarnOfEditAfterStart(arguments, config, node, context);
     if (OnlyKeepsFamily(arguments, config)) {
-      context.out << (arguments.json ? DumpJson({{"family", arguments.family}})
-                                     : "The roster keeps this name, so it needs no proposal. To "
-                                       "take back an earlier one, use --withdraw.\n");
+      context.out << (arguments.json
+                          ? DumpJson({{"family", arguments.family}})
+                          : "The roster keeps this name, so it needs no proposal. Restart "
+                            "the node to use its present models under this name. To take "
+                            "back an earlier proposal, use --withdraw.\n");
       return ExitCode::kOk;
     }
   }
