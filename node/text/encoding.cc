@@ -87,10 +87,12 @@ std::string BareName(std::string_view encoding) {
 
 // Empty if the encoding is unknown.
 std::string NameForIconv(std::string_view encoding) {
-  // The Shift JIS of iconv lacks the backslash, and its other names lack the signs of Windows.
+  // The Shift JIS of iconv lacks the backslash, and its other names lack the signs of Windows, such
+  // as the euro in Latin-1.
   static const std::map<std::string, std::string_view> kAliases = {
-      {"shiftjis", "cp932"},     {"sjis", "cp932"},   {"gb2312", "gbk"},     {"euckr", "cp949"},
-      {"macroman", "macintosh"}, {"utf8", kUtf8Name}, {"utf8sig", kUtf8Name}};
+      {"shiftjis", "cp932"},     {"sjis", "cp932"},          {"gb2312", "gbk"},
+      {"euckr", "cp949"},        {"latin1", "windows-1252"}, {"iso88591", "windows-1252"},
+      {"macroman", "macintosh"}, {"utf8", kUtf8Name},        {"utf8sig", kUtf8Name}};
   const std::string bare = BareName(encoding);
   if (kAliases.contains(bare)) return std::string(kAliases.at(bare));
   // iconv takes the locale for an empty name, and loses characters with a suffix such as //IGNORE.

@@ -28,7 +28,7 @@ struct EncodedSample {
 TEST(DecodeText, ReadsAnotherEncodingOnlyByItsName) {
   const EncodedSample samples[] = {
       {"windows-1252", "K\xF6ln \x80", "Köln €"},
-      {"latin-1", "K\xF6ln", "Köln"},
+      {"latin-1", "K\xF6ln 5 \x80", "Köln 5 €"},
       {"CP1250", "Gy\xF5r", "Győr"},
       {"cp1251", "\xE4\xEE\xEC", "дом"},
       {"koi8_r", "\xC4\xCF\xCD", "дом"},

@@ -92,16 +92,23 @@ class TextEncodings(SharedCluster):
             (row,) = json.loads(self.run_with(content, *check, encoding, expect=0).stdout)
             self.assertEqual(row["prompt"], text)
 
-    def test_a_further_text_in_utf8_stays_so(self):
-        (self.folder / "main").write_bytes("text\nKöln\n".encode("cp1252"))
+    def test_each_of_several_texts_stays_utf8_if_it_is_valid(self):
         for command in (
             ["ask", "--file", "main", "--stdin"],
+            ["ask", "--file", "main", "--file", "in"],
             ["judge", "--file", "main", "--answer=a", "--answer-file", "in"],
+            ["judge", "Which?", "--answer-file", "main", "--answer-file", "in"],
+            ["review", "--file", "main", "--file", "in"],
             ["batch", "main", "--prompt", "{text}", "--labels-file", "in"],
         ):
-            with self.subTest(command):
-                self.run_with("label\nÄrger\nother\n".encode(), *command, "--encoding=cp1252")
-                self.assertRegex(self.heard(), "Köln.*Ärger|Ärger.*Köln")
+            for first, second in ("cp1252", "utf-8"), ("utf-8", "cp1252"):
+                with self.subTest(command, first=first):
+                    # Another text, because a table and a review reuse their stored rounds.
+                    (self.folder / "main").write_bytes(f"text\nKöln {first}\n".encode(first))
+                    labels = "label\nÄrger\nother\n".encode(second)
+                    self.run_with(labels, *command, "--encoding=cp1252")
+                    self.assertRegex(self.heard(), "Köln.*Ärger|Ärger.*Köln")
+                    self.assertNotIn("Ã", self.heard())
 
     def test_a_named_utf8_reads_a_cut_log_but_no_damaged_labels(self):
         cut = "label\n日本".encode()[:-1]

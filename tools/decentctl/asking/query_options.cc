@@ -37,7 +37,7 @@ absl::StatusOr<std::string> ReadCandidateFile(const Context& context, const AskO
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxConfigBytes);
   if (!bytes.ok()) return bytes;
   const EncodingOption encoding =
-      options.files.empty() ? options.encoding : EncodingOfFurtherText(*bytes, options.encoding);
+      ReadsOneText(options) ? options.encoding : EncodingAmongTexts(*bytes, options.encoding);
   absl::StatusOr<std::string> text = DecodeUserText(context, path, *bytes, encoding);
   if (text.ok() && bytes->starts_with(kUtf8Mark)) text->insert(0, kUtf8Mark);
   return text;
@@ -46,7 +46,8 @@ absl::StatusOr<std::string> ReadCandidateFile(const Context& context, const AskO
 absl::StatusOr<std::string> ReadAnswerFile(const Context& context, const AskOptions& options,
                                            const std::string& path) {
   if (!options.checks) return ReadCandidateFile(context, options, path);
-  absl::StatusOr<Document> file = ReadUserFile(context, path, options.encoding);
+  absl::StatusOr<Document> file =
+      ReadUserFile(context, path, options.encoding, ReadsOneText(options));
   if (!file.ok()) return file.status();
   if (!file->is_picture()) return std::move(file->content);
   return absl::InvalidArgumentError(

@@ -23,9 +23,11 @@ std::string NameForModels(const std::filesystem::path& path, const std::vector<s
 }
 
 absl::StatusOr<Document> ReadAttachedFile(const Context& context, const std::string& path,
-                                          const EncodingOption& encoding, LineNumbers numbers) {
+                                          const EncodingOption& named, bool is_only_text,
+                                          LineNumbers numbers) {
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
   if (!bytes.ok()) return bytes.status();
+  const EncodingOption encoding = is_only_text ? named : EncodingAmongTexts(*bytes, named);
   absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding.value_or(""));
   if (!file.ok()) return ErrorOfUserText(path, file.status(), encoding);
   LeaveOutEncodedPictures(*file, numbers);
@@ -54,16 +56,18 @@ bool LeadsThroughSecretName(const std::string& path, const std::filesystem::path
 }  // namespace
 
 absl::StatusOr<Document> ReadUserFile(const Context& context, const std::string& path,
-                                      const EncodingOption& encoding) {
-  return ReadAttachedFile(context, path, encoding, LineNumbers::kMayChange);
+                                      const EncodingOption& encoding, bool is_only_text) {
+  return ReadAttachedFile(context, path, encoding, is_only_text, LineNumbers::kMayChange);
 }
 
 absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
-                         ChatMessage& question, const EncodingOption& encoding, bool names_all) {
+                         ChatMessage& question, const EncodingOption& encoding, bool names_all,
+                         bool is_only_text) {
   std::string& text = question.content;
   const LineNumbers numbers = names_all ? LineNumbers::kKeep : LineNumbers::kMayChange;
   for (const std::string& path : paths) {
-    absl::StatusOr<Document> file = ReadAttachedFile(context, path, encoding, numbers);
+    absl::StatusOr<Document> file =
+        ReadAttachedFile(context, path, encoding, is_only_text, numbers);
     if (!file.ok()) return file.status();
     const bool is_named = names_all || paths.size() > 1 || file->type.starts_with("application/");
     const std::string name = NameForModels(path, paths);

@@ -33,10 +33,9 @@ absl::StatusOr<std::string> ReadStandardInput(const Context& context, const AskO
     return InvalidArgument("the question is too long: the limit is ", limits::kMaxQueryBytes,
                            " bytes");
   }
-  const bool is_alone = options.files.empty() && options.answer_files.empty();
   return DecodeUserText(
       context, "standard input", bytes,
-      is_alone ? options.encoding : EncodingOfFurtherText(bytes, options.encoding));
+      ReadsOneText(options) ? options.encoding : EncodingAmongTexts(bytes, options.encoding));
 }
 
 std::string WithoutPicturesOfInput(const Context& context, std::string text) {
@@ -145,7 +144,8 @@ absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskO
     status = AppendTypedText("the question", options.question, question.content);
   }
   if (status.ok()) {
-    status = AppendFiles(context, options.files, question, options.encoding, reviews);
+    status = AppendFiles(context, options.files, question, options.encoding, reviews,
+                         ReadsOneText(options));
   }
   if (status.ok() && options.read_stdin && options.question != "-") status = append_input();
   if (!status.ok()) return status;
@@ -180,6 +180,12 @@ absl::Status CheckFileNames(const Context& context, const AskOptions& options,
                         "; to send this file, put --file before it"));
   }
   return absl::OkStatus();
+}
+
+bool ReadsOneText(const AskOptions& options) {
+  const bool reads_input = options.read_stdin || options.question == "-";
+  const size_t others = (reads_input ? 1 : 0) + (options.tools.empty() ? 0 : 1);
+  return options.files.size() + options.answer_files.size() + others == 1;
 }
 
 bool IsInputRedirected(const Context& context) {

@@ -21,6 +21,9 @@ absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
 // Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or unreadable.
 absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskOptions& options);
 
+// Whether the command reads exactly one file or input, which --encoding then describes.
+bool ReadsOneText(const AskOptions& options);
+
 // Whether standard input is a pipe, a socket or a file.
 bool IsInputRedirected(const Context& context);
 // Whether such an input has bytes that the options do not read. Never blocks, and leaves the bytes

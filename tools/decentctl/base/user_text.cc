@@ -41,14 +41,14 @@ absl::StatusOr<std::string> DecodeUserText(const Context& context, std::string_v
   return std::move(decoded->text);
 }
 
-EncodingOption EncodingOfFurtherText(std::string_view bytes, const EncodingOption& encoding) {
+EncodingOption EncodingAmongTexts(std::string_view bytes, const EncodingOption& encoding) {
   return encoding && IsUtf8Text(bytes) ? "" : encoding;
 }
 
 absl::StatusOr<std::string> DecodeDefinitions(std::string_view name, std::string_view bytes,
                                               const EncodingOption& encoding) {
   absl::StatusOr<DecodedText> decoded =
-      DecodeText(bytes, EncodingOfFurtherText(bytes, encoding).value_or(""));
+      DecodeText(bytes, EncodingAmongTexts(bytes, encoding).value_or(""));
   if (decoded.ok() && !decoded->warning.empty()) decoded = DecodeText(bytes);  // names the line
   if (!decoded.ok()) return ErrorOfUserText(name, decoded.status(), encoding);
   return std::move(decoded->text);

@@ -25,11 +25,12 @@ absl::Status ErrorOfUserText(std::string_view name, const absl::Status& error,
 absl::StatusOr<std::string> DecodeUserText(const Context& context, std::string_view name,
                                            std::string_view bytes, const EncodingOption& encoding);
 
-// The encoding of a text beside the command's main input. A table from Excel often comes with
-// labels from an editor, so such a text stays UTF-8 if it is valid.
-EncodingOption EncodingOfFurtherText(std::string_view bytes, const EncodingOption& encoding);
+// The encoding of one of a command's several texts. A table from Excel often comes with labels from
+// an editor, and the option can name only one encoding. So a text stays UTF-8 if it is valid.
+EncodingOption EncodingAmongTexts(std::string_view bytes, const EncodingOption& encoding);
 
-// For labels, schemas and tools, which are further texts. A damaged character is always an error.
+// For labels, schemas and tools, which accompany another text. A damaged character is always an
+// error.
 absl::StatusOr<std::string> DecodeDefinitions(std::string_view name, std::string_view bytes,
                                               const EncodingOption& encoding);
 absl::StatusOr<std::string> ReadDefinitions(const std::string& path,

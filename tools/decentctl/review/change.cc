@@ -284,8 +284,8 @@ absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<s
     }
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
-    absl::StatusOr<Document> file =
-        ReadDocument(*std::move(bytes), path, {}, encoding.value_or(""));
+    const EncodingOption own = paths.size() == 1 ? encoding : EncodingAmongTexts(*bytes, encoding);
+    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, own.value_or(""));
     if (!file.ok()) return ErrorOfUserText(path, file.status(), encoding);
     LeaveOutEncodedPictures(*file, LineNumbers::kKeep);
     if (file->is_picture() || IsBlank(file->content)) return InvalidArgument(path, " has no text");

@@ -111,7 +111,7 @@ void MaskChange(KnownKeys keys, const EncodingOption& encoding, Change& change) 
   if (!with_keys.empty()) change.notes.push_back("Keys are masked in: " + Join(with_keys, ", "));
   // These come last, because the reuse of a part must not depend on the messages.
   const auto mask_background = [&](std::string& text) {
-    const auto read = DecodeText(text, EncodingOfFurtherText(text, encoding).value_or(""));
+    const auto read = DecodeText(text, EncodingAmongTexts(text, encoding).value_or(""));
     text = read.ok() ? read->text : WithReplacementCharacters(text);
     keys.Add(key_forms::LiteralKeys(text));
     text = keys.Masked(text);

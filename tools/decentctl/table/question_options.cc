@@ -37,7 +37,9 @@ absl::StatusOr<TableText> TextOfSheet(const std::string& bytes, const QuestionOp
 
 absl::StatusOr<TableText> TextOfPlainTable(const std::string& bytes,
                                            const QuestionOptions& options) {
-  absl::StatusOr<DecodedText> file = DecodeText(bytes, options.encoding);
+  const EncodingOption encoding =
+      options.has_definitions ? EncodingAmongTexts(bytes, options.encoding) : options.encoding;
+  absl::StatusOr<DecodedText> file = DecodeText(bytes, encoding.value_or(""));
   if (!file.ok()) return ErrorOfUserText("", file.status(), options.encoding);
   const bool of_spreadsheet =
       bytes.starts_with(kUtf8Mark) || bytes.ends_with("\r\n") || !IsValidUtf8(bytes);

@@ -20,6 +20,7 @@ struct QuestionOptions {
   std::string answer_notation{};      // a name of NotationsByName; empty: follows from the file
   std::string answer_lists{};         // "any", "all" or empty
   std::string encoding{}, sheet{};    // empty: follow from the file
+  bool has_definitions = false;       // the command also reads a file of labels or a schema
   bool skip_bad_rows = false, no_quotes = false;
   std::string grade{};   // empty: follows from each row
   std::string grader{};  // if set, rows need no answer

@@ -225,6 +225,7 @@ absl::Status ReadRequestFlags(SessionOptions& options) {
     if (!form.ok()) return InvalidArgument("--labels: ", MessageOf(form.status()));
     options.form = *std::move(form);
   } else if (!options.labels_file.empty()) {
+    options.has_definitions = true;
     absl::StatusOr<AnswerForm> form =
         FormOfLabelFile(options.labels_file, options.encoding, options.multiple);
     if (!form.ok())

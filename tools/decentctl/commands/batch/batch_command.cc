@@ -38,6 +38,7 @@ absl::Status ReadBatchFlags(BatchOptions& options) {
           : CheckOutputFile(options.out, {options.file, options.schema, options.labels_file});
   if (!out.ok()) return InvalidArgument("--out: ", MessageOf(out));
   if (!options.schema.empty()) {
+    options.has_definitions = true;
     const absl::StatusOr<std::string> text = ReadDefinitions(options.schema, options.encoding);
     absl::StatusOr<AnswerForm> form = text.ok() ? AnswerForm::OfSchema(*text) : text.status();
     if (!form.ok()) return InvalidArgument("--schema: ", MessageOf(form.status()));
