@@ -11,7 +11,7 @@ absl::Status CheckRosterVersion(int version) {
       Concat("the roster has version ", version, ", but new questions need version ",
              kMinRosterVersionToAsk, ". To upgrade a local council, run 'decentctl up'. In any ",
              "other council, ", UpgradeByProposal(),
-             ". Clients on other machines then need the new roster"));
+             ". If the council has already upgraded, get its new roster from an operator"));
   status.SetPayload(kRosterTooOld, {});
   return status;
 }

@@ -312,13 +312,14 @@ class Scripted(WithBoth):
             r"\ACouncil .*: 4 of 4 nodes are up\.\n"
             r"(  \w+ +scripted +up\n){4}Today +\$0\.00 of \$5\.00\n",
         )
-        for node, name, health in (4, "dave", "3 of 4 .* One more"), (3, "carol", "2 of 4 .* wait"):
+        for node, name, health in (4, "dave", "3 of 4 .* more"), (3, "carol", "2 of 4 .* needs"):
             os.kill(int((self.home.council / f"run/node{node}.pid").read_text().split()[0]), 9)
             wait_until(lambda name=name: not self.is_linked(name), "the link is lost")
             text = self.home.run("status").stdout
             self.assertRegex(text, rf"\ACouncil .*: {health}")
             self.assertRegex(text, rf"(?m)^  {name} +scripted +down\b")
             self.assertEqual(text.count(name), 1)
+            self.assertEqual(self.home.json("status")["can_answer"], name == "dave")
 
     def is_linked(self, name):
         return any(p["linked"] for p in self.home.json("peers")["peers"] if p["name"] == name)

@@ -3,13 +3,14 @@ of decentctl that show them."""
 
 import os
 import random
+import subprocess
 import unittest
 from unittest import mock
 
 from fake_model import ANSWER, JUDGE
-from programs import DEAD_PROXY, decentctl, decentctl_json
+from programs import DEAD_PROXY, decentctl, decentctl_json, program
 from shared_cluster import SharedCluster
-from exit_statuses import INVALID as DAMAGED, NOT_AUTHENTICATED as UNAUTHENTICATED, NOT_FOUND, UNREACHABLE
+from exit_statuses import ERROR, INVALID as DAMAGED, NOT_AUTHENTICATED as UNAUTHENTICATED, NOT_FOUND, UNREACHABLE
 
 
 class Round(SharedCluster):
@@ -120,6 +121,9 @@ class Round(SharedCluster):
         bundle = self.cluster.directory / "exported.bundle"
         decentctl("rounds", "export", round_id, *at, "--out", bundle)
         self.cluster.verify(bundle)
+        export = [program("decentctl"), "rounds", "export", round_id, *at, "--out", "-"]
+        self.assertEqual(subprocess.check_output(export), bundle.read_bytes())
+        decentctl("ask", "Why?", *at, "--save", "-", expect=ERROR)
         replayed = decentctl("replay", bundle, "--rule", "median_of_totals", "--roster",
                              self.cluster.roster)
         self.assertIn("alice", replayed.stdout)

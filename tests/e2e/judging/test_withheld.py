@@ -184,7 +184,9 @@ class DefaultRule(Council, unittest.TestCase):
                 shown = ["C: it ended in 1658." in text for text in (done.stdout, done.stderr)]
                 self.assertEqual(shown, [in_output, in_errors])
                 self.assertEqual(bool(done.stdout), in_output)
-        report = json.loads(self.ask(new_question(), "--json").stdout)
+        done = self.ask(new_question(), "--json")
+        self.assertNotIn("1658", done.stderr)
+        report = json.loads(done.stdout)
         self.assertEqual(
             (report["answer"], report["ending"], report["veto"]),
             (None, "low_confidence", "outnumbered"),
@@ -194,9 +196,19 @@ class DefaultRule(Council, unittest.TestCase):
         self.play(PERSUASIVE)
         round_id = self.ask(new_question(), "--detach", expect=0).stdout.strip()
         self.cluster.wait_decided(round_id, self.cluster.nodes[:1])
-        for command in ("rounds", "show"), ("explain",):
-            report = decentctl(*command, round_id, *self.cluster.at()).stdout
+        for command, status in (("rounds", "show"), LOW_CONFIDENCE), (("explain",), 0):
+            report = decentctl(*command, round_id, *self.cluster.at(), expect=status).stdout
             self.assertRegex(report, "(?m)^Withheld ")
+
+    def test_a_script_collects_later_what_ask_would_have_printed(self):
+        self.play(PERSUASIVE)
+        for options, status in ([], LOW_CONFIDENCE), (["--min-confidence", "rejected"], 0):
+            asked = json.loads(self.ask(new_question(), "--json", *options, expect=status).stdout)
+            show = ["rounds", "show", asked["round_id"], "--json", *self.cluster.at()]
+            shown = json.loads(decentctl(*show, expect=status).stdout)
+            self.assertEqual(shown["answer"] is None, status != 0)
+            for field in "answer", "ending", "veto":
+                self.assertEqual(shown[field], asked[field])
 
     def test_a_terminal_shows_the_answer_below_its_warning(self):
         self.play(ALL_POOR)
@@ -205,8 +217,8 @@ class DefaultRule(Council, unittest.TestCase):
             shown = terminal.finish().text
         self.assertRegex(shown, r"(?s)! The judges reject.*16\d8.*withheld")
 
-    def test_a_follow_up_means_only_an_answer_that_was_shown(self):
-        for options, is_meant in ([], True), (["--quiet"], False):
+    def test_a_follow_up_means_the_withheld_answer_with_each_form_of_output(self):
+        for options in [], ["--quiet"], ["--json"]:
             faulty_scenes.cast(self.models, scenes.AGREED)
             self.ask(new_question(), expect=0)
             self.play(PERSUASIVE)
@@ -214,7 +226,7 @@ class DefaultRule(Council, unittest.TestCase):
             faulty_scenes.cast(self.models, scenes.AGREED)
             self.ask("-c", "Are you sure?", expect=0)
             sent = "".join(map(text_of, self.models.last_question["messages"]))
-            self.assertEqual("1658" in sent, is_meant)
+            self.assertIn("1658", sent)
 
     def test_a_check_means_the_shown_answer(self):
         self.play(PERSUASIVE)

@@ -432,7 +432,7 @@ std::string ExplainCommand(const RoundReport& report, const Invocation& invocati
 }
 
 bool ShowsWithheldAnswer(const AskOptions& options, const Delivery& delivery) {
-  return delivery.withheld_by_default && !options.quiet;
+  return delivery.withheld_by_default && !options.quiet && !options.json;
 }
 
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {

@@ -149,7 +149,8 @@ std::variant<Answered, ExitCode> InquireInConversation(const Context& context, A
   const bool follows = options.continues || options.continue_from;
   if (follows && answered->delivery.assurance) answered->delivery = DeliveryToUser(*answered);
   InquiryResult seen = *answered;
-  if (ShowsWithheldAnswer(options, seen.delivery)) seen.Derive();
+  // A follow-up means this question, also if an option has hidden its withheld answer.
+  if (seen.delivery.withheld_by_default) seen.Derive();
   if (options.remembers) Remember(context, *last, seen, sent);
   answered->is_remembered =
       checked ? RememberFindings(context, options, *last, *std::move(checked), *answered)

@@ -168,7 +168,9 @@ bool LastConversation::Exists() const { return up::Exists(ConversationFile()); }
 
 absl::StatusOr<EarlierConversation> LastConversation::Load() const {
   if (folder_.empty()) {
-    return absl::NotFoundError("conversations need a client.yaml, and HOME or XDG_STATE_HOME");
+    return absl::NotFoundError(
+        "conversations need a client, which 'decentctl client init' creates, and HOME or "
+        "XDG_STATE_HOME");
   }
   if (!Exists()) {
     const bool writable = MakeFolders(folder_).ok() && access(folder_.c_str(), W_OK) == 0;

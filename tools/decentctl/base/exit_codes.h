@@ -43,7 +43,7 @@ inline constexpr std::array<ExitCodeMeaning, 20> kExitCodeMeanings = {{
      "the council agreed that the round failed: too few answers or score sheets; hook: blocked"},
     {ExitCode::kTimedOut, "timeout", "timeout; the round continues"},
     {ExitCode::kRefused, "rejected",
-     "the node rejected the request: API key, limits, or expired question"},
+     "the node rejected the request: no quorum, API key, limits, or expired question"},
     {ExitCode::kUnreachable, "unreachable", "no node is reachable"},
     {ExitCode::kProofInvalid, "invalid_proof", "the proof or evidence is invalid"},
     {ExitCode::kNotAuthenticated, "not_authenticated",

@@ -10,6 +10,7 @@
 namespace decentd {
 
 absl::Status CheckOutputFile(const std::string& path, const std::vector<std::string>& inputs) {
+  if (path == "-") return InvalidArgument("'-' is not standard output here; name a file");
   // First, because reading a pipe would block.
   if (absl::Status status = CheckReplaceable(path); !status.ok()) return status;
   if (std::error_code error; !std::filesystem::exists(path, error)) return absl::OkStatus();

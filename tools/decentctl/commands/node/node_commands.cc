@@ -188,13 +188,17 @@ std::vector<MemberRow> RowsOfMembers(const std::vector<NodeStatus>& all,
   return rows;
 }
 
+int NodesUp(const NodeStatus& s, const std::vector<MemberRow>& rows) {
+  const auto voting = static_cast<int>(std::ranges::count(rows, true, &MemberRow::votes));
+  return rows.empty() ? s.reachable : std::min(s.reachable, voting);
+}
+
 // "3 of 4 nodes are up. One more failure stops it."
 std::string HealthInWords(const NodeStatus& s, const std::vector<MemberRow>& rows) {
-  const auto voting = static_cast<int>(std::ranges::count(rows, true, &MemberRow::votes));
-  const int up = rows.empty() ? s.reachable : std::min(s.reachable, voting), needed = s.n - s.f;
+  const int up = NodesUp(s, rows), needed = s.n - s.f;
   const std::string text =
       Concat(up, " of ", FormatCount(s.n, "node"), up == 1 ? " is up." : " are up.");
-  if (up < needed) return Concat(text, " Questions wait until ", needed, " are up.");
+  if (up < needed) return Concat(text, " It needs ", needed, " to answer.");
   if (up > needed) return text;
   return text + (up < s.n ? " One more failure stops it." : " One failure stops it.");
 }
@@ -353,7 +357,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
   const bool one_table = !options.details;
   std::vector<NodeStatus> reached;
   const CouncilClient* first = nullptr;  // of those that reply
-  std::vector<NodeNotes> reports;        // of each node in `reached`, for the short report
+  std::vector<NodeNotes> reports;        // of each node in `reached`
   Json nodes = Json::array();
   std::vector<std::pair<std::string, absl::Status>> failures;
   absl::Status recent;
@@ -386,24 +390,23 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     auto proposals = client->ListProposals().value_or(std::vector<RosterProposal>());
     nodes.back()["proposals"] = Json::array();
     for (const RosterProposal& one : proposals) nodes.back()["proposals"].push_back(ProposalWithEffects(one));
-    if (options.json) continue;
     if (reached.empty()) first = &*client;
     reached.push_back(*status);
     std::erase_if(proposals, [&](const RosterProposal& one) { return standing.Outdates(one); });
     const std::string proposed = DescribeStanding(standing, context) +
                                  DescribeProposals(proposals, context.invocation);
     const MemberNames names(setup.TrustedFor(status->cluster_id));
-    if (!one_table) {
+    if (!one_table && !options.json) {
       context.out << Describe(*status, problems, client->url(), names, context) << proposed;
-      continue;
     }
     reports.push_back({.links = problems, .proposed = proposed});
   }
   const std::string folder = FolderOfCouncil(options);
-  if (one_table && first != nullptr) {
+  std::vector<MemberRow> rows;
+  if (first != nullptr) rows = RowsOfMembers(reached, reports.front().links);
+  if (one_table && !options.json && first != nullptr) {
     const NodeStatus& s = reached.front();
     const std::string council = folder.empty() ? "at " + first->url() : PrintableLine(folder);
-    const std::vector<MemberRow> rows = RowsOfMembers(reached, reports.front().links);
     const Roster* roster = setup.TrustedFor(s.cluster_id);
     if (roster != nullptr && roster->cluster_id() != s.cluster_id) roster = nullptr;
     context.out << context.screen.Entry("", Concat("Council ", council, ": ", HealthInWords(s, rows)))
@@ -411,15 +414,17 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
                 << DescribeToday(*first, PrintableLine(s.name)) << "Dashboard  " << first->url()
                 << "/\n" << DescribeNotes(reached, reports, rows, setup, context);
   }
-  ShowProblemsOfMembers(context, reached, setup, /*brief=*/one_table);
-  ShowOlderNodes(context, reached, setup);
   if (options.json) {
-    Json json = {{"nodes", nodes}};
+    const bool has_quorum =
+        first != nullptr && NodesUp(reached.front(), rows) >= reached.front().n - reached.front().f;
+    Json json = {{"can_answer", has_quorum && recent.ok()}, {"nodes", nodes}};
     if (!folder.empty()) json["folder"] = folder;
     const auto containers = ContainersOfMembers(setup.trusted());
     if (!containers.empty()) json["containers"] = containers;
     context.out << DumpJson(json);
   } else {
+    ShowProblemsOfMembers(context, reached, setup, /*brief=*/one_table);
+    ShowOlderNodes(context, reached, setup);
     if (!one_table && !folder.empty() && !reached.empty()) {
       context.out << "  folder     " << PrintableLine(folder) << "\n";
     }

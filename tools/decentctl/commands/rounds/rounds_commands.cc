@@ -7,6 +7,7 @@
 #include "node/asking/proof_file.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
+#include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
@@ -269,14 +270,19 @@ std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const Rounds
 
 ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = FetchRound(context, options, setup, options.id);
-  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const RoundReport report = ReportOf(std::get<Answered>(fetched));
+  if (const auto* failure = std::get_if<ExitCode>(&fetched)) return *failure;
+  // A script collects the answer of a detached question here, so it gets what `ask` would print.
+  Answered delivered = std::get<Answered>(fetched);
+  delivered.Demand(DemandOf(delivered.proof->query));
+  const bool is_withheld = delivered.delivery.ending == Delivery::Ending::kLowConfidence;
+  const ExitCode code = is_withheld ? ExitCode::kLowConfidence : ExitCodeOf(*delivered.proof);
   if (options.json) {
-    Json json = RoundAsJson(report);
-    json["proof_from"] = std::get<Answered>(fetched).from;
+    Json json = RoundAsJson(ReportOf(delivered));
+    json["proof_from"] = delivered.from;
     context.out << DumpJson(json);
-    return ExitCodeOf(report.proof);
+    return code;
   }
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
   const Screen& screen = context.screen;
   const CheckedBundle& proof = report.proof;
   const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen);
@@ -286,7 +292,7 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
               << AskerLine(proof.round, setup, screen);
   if (!report.winner && !options.details) context.out << UnjudgedAnswers(report, screen);
   if (!proof.authenticated) context.Warn(DescribeTrust(proof));
-  return ExitCodeOf(proof);
+  return code;
 }
 
 // The first round of a second pass. Without it, a verifier cannot check the query.
@@ -310,12 +316,17 @@ ExitCode Export(const Context& context, const RoundsOptions& options, const Onli
   const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
   const std::string file =
       options.out.empty() ? bundle.round.Hex().substr(0, 12) + ".bundle" : options.out;
+  const ExitCode code = bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+  if (file == "-" && !context.screen.terminal) {
+    context.out << bytes;
+    return code;
+  }
   absl::Status saved = CheckOutputFile(file);
   if (saved.ok()) saved = ReplaceFile(file, bytes);
   if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
   context.out << "Saved the proof of round " << bundle.round.Hex().substr(0, 8) << " to " << file
               << " (" << FormatBytes(bytes.size()) << "), " << DescribeTrust(bundle) << "\n";
-  return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+  return code;
 }
 
 }  // namespace
@@ -379,7 +390,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
     const auto [save, options] = add("export", "Save the proof of a round to a file", Export);
     save->add_option("id", options->id, kIdHelp);
     save->add_option("--out", options->out,
-                     "File for the proof; an existing file is replaced (default: ID.bundle)");
+                     "File for the proof, or - for a pipe; an existing file is replaced (default: ID.bundle)");
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
   AddCancelCommand(*rounds, context);
