@@ -91,7 +91,7 @@ class Confidence(ChatTest):
     def test_greetings_are_no_disagreement(self):
         for scene in "hello", "two hellos":
             turn = self.play(self.chat(), scene, "medium")
-            self.assertEqual("not cross-checked" in turn.inner_text(), scene == "hello")
+            self.assertEqual("best of" in turn.inner_text(), scene == "hello")
             self.assertEqual(turn.locator(".notice, .warn, .other-results").count(), 0)
             turn.locator(".verdict-line").click()
             turn.locator(".board tbody").nth(2).wait_for()
@@ -99,7 +99,7 @@ class Confidence(ChatTest):
             self.assertEqual(self.open_round(turn).get_by_text("Disagreement").count(), 0)
         levels = self.visit("rounds").locator("[data-level]")
         levels.first.wait_for()
-        self.assertEqual(levels.all_inner_texts()[:2], ["medium", "not cross-checked"])
+        self.assertEqual(levels.all_inner_texts()[:2], ["medium"] * 2)
 
     def test_a_merge_that_overturns_the_answer(self):
         page = self.chat()

@@ -255,7 +255,7 @@ class ThreeMembers(GuardTest):
         objection = {"agent": self.careful, "kind": "score", "points": 0, "reason": REASON}
         self.assertEqual((proven["withheld"], proven["objections"]), ("held", [objection]))
         shown = decentctl("explain", result["round_id"], *self.at).stdout
-        self.assertRegex(shown, f"(?m)^Objection +{self.careful}.*{REASON}")
+        self.assertRegex(shown, f"(?m)^Objection .*{self.careful}.*{REASON}")
         self.assertNotRegex(shown, r"(?m)^Outcome.* wins |: the winner$")
         receipt = self.cluster.directory / "receipt.json"
         receipt.write_text(json.dumps(self.chat(receipt=True)["receipt"]))

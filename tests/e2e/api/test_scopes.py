@@ -245,7 +245,7 @@ class Scopes(SharedCluster):
         self.ask(self.dana, SECRET)
         for command in ["rounds", "ls"], ["explain"], ["rounds", "show", round_id[:8]]:
             shown = decentctl(*command, *options).stdout
-            self.assertIn(round_id[:8], shown)
+            self.assertIn("Why?", shown)
             self.assertNotIn(SECRET, shown)
         decentctl("status", *options)
 

@@ -181,7 +181,7 @@ class WithCouncil(unittest.TestCase):
             self.answer(text)
             for command in ["ask", "Q?"], ["explain", "--answer", "1"]:
                 rows = self.shown(*command, NO_COLOR="1").raw.replace("\r\n", "\n")
-                copied = rows[("\n" + rows).index("\ncat") : rows.rindex("7)'") + 3]
+                copied = rows[rows.rindex("cat <<") : rows.rindex("7)'") + 3]
                 done = subprocess.run(["sh", "-c", copied], capture_output=True, text=True)
                 self.assertEqual(done.stdout, f"{address}\n42\n")
 
@@ -208,7 +208,8 @@ class WithCouncil(unittest.TestCase):
         for node, server in enumerate(self.home.servers):
             server.call_tool(node, "shell", command=command)
         shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)
-        self.assertIn(command, shown.raw)
+        without_margins = re.sub(r"\n +> ↪?|\s", "", shown.text)
+        self.assertIn(command.replace(" ", ""), without_margins)
         # A model's text cannot write the line above its quotation.
         self.assertRegex(self.home.run("explain").stdout, f"\n   Call, .*\n   > shell .*{command}")
 

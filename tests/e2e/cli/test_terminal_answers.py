@@ -73,12 +73,12 @@ class Answers(unittest.TestCase):
         self.assertEqual(revise[:2], ["ask", "--merge-from"])
         shown = self.shown(*explain)
         self.assertRegex(shown.text, rf"(?s)Which database\?\n.*\n1\. fake-0.*SQLite.*{REASON}")
-        self.assertNotRegex(shown.text, "measure|SELECT 29|cluster_id")
+        self.assertNotRegex(shown.text, "measure|SELECT 29|[0-9a-f]{64}")
         essay, code, details = (self.shown(*one).text for one in self.advice(shown))
         self.assertIn(ESSAY, " ".join(essay.split()))
         self.assertIn(CODE, code)
-        self.assertLess(details.index("3. fake-2"), details.index("cluster_id"))
-        self.assertRegex(self.home.run(*explain).stdout, r"(?s)^Outcome .*\nSupport .*\n1\. alice")
+        self.assertLess(details.index("3. fake-2"), details.index("\nRoster "))
+        self.assertRegex(self.home.run(*explain).stdout, r"(?s)Which database\?\n.*\n1\. fake-0")
         for name in "3", "fake-2", "carol":
             self.assertEqual(self.home.run(*explain, "--answer", name).stdout, CODE + "\n")
         for name in "0", "4", "dave":

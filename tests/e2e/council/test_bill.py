@@ -345,7 +345,7 @@ class Operators(Council):
         for node in self.alice, self.bob:
             wait_until(lambda node=node: node.status()["members"][0]["over_budget"], "the status")
             self.assertIn(setting, node.status()["members"][0]["over_budget"])
-        self.assertRegex(self.shown("status"), rf"(?s)alice +no budget.*{setting}")
+        self.assertRegex(self.shown("status"), rf"(?s)alice +- +no budget.*{setting}")
         (named,) = self.alice.read("/v1/usage")["limits_by_name"]
         self.assertEqual((named["name"], named["limits"]["max_cost_usd_per_day"]), ("dave", 0))
         self.assertRegex(self.shown("usage"), r"dave: \$0\.00")

@@ -52,7 +52,7 @@ class Retrying(FailingMembers):
 
         self.assertIn(LIMIT, self.member(dave.index)["answer_error"])
         self.assertIsNone(self.member(dave.index)["judge_error"])
-        self.assertRegex(self.shown("status").raw, r"dave +failing")
+        self.assertRegex(self.shown("status").raw, r"dave +- +failing")
         piped = decentctl("status", *self.cluster.at(alice))
         self.assertRegex(piped.stdout, f"dave.*{LIMIT}")
         self.assertIn(LIMIT, self.doctor()["member dave"])
@@ -144,7 +144,7 @@ class NotVoting(FailingMembers):
         self.cluster.wait_reachable(4, self.cluster.nodes)
         wait_until(lambda: alice.status()["reachable"] == 3, "dave counts as absent", timeout=20)
         self.assertTrue(self.member(dave.index)["not_voting_because"])
-        self.assertRegex(self.shown("status").raw, r"dave +not voting")
+        self.assertRegex(self.shown("status").raw, r"dave +- +not voting")
         self.assertIn("member dave", self.doctor())
         self.assertRegex(alice.get("/metrics")[1].decode(), r"(?m)^decentd_nodes_reachable 3")
         # Only absence ends these waits before the soft deadline of ten minutes.

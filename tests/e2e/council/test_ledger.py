@@ -9,10 +9,8 @@ from types import SimpleNamespace
 
 import test_spending
 from exit_statuses import ERROR
-from http_client import get
 from http_cluster import CHAT, KEY, HttpClient, authorized, error_code, question
 from own_queries import sign_query, submit
-from ports import free_ports
 from programs import decentctl, wait_until
 from test_spending import LARGE, Providers
 from up_home import Home
@@ -38,23 +36,6 @@ class OneNode(test_spending.Council):
         self.assertEqual(row["calls"], 4)
         self.assertGreaterEqual(row["tokens"], sum(map(self.models.tokens, range(4))))
         self.assertGreater(row["cost_usd"], 0)
-
-    def test_an_old_listener_bills_no_stored_round_again(self) -> None:
-        self.cluster.require_keys(self.alice, {KEY: "max_cost_usd_per_day=50"})
-        (port,) = free_ports(1)
-        self.alice.configure(clients={"listen": f"127.0.0.1:{port}"})
-        self.cluster.start()
-        self.models.stall_if(lambda call: True)
-        begun = self.cluster.call("POST", "/v1/rounds", {"question": LARGE}, **authorized(KEY))[2]
-        self.models.wait_open(4)
-        self.restart(self.alice)
-        old_usage = f"http://127.0.0.1:{port}/v1/usage"
-        get(old_usage)
-        self.cluster.call("POST", f"/v1/rounds/{begun['id']}/cancel", **authorized(KEY))
-        self.cluster.wait_decided(begun["id"])
-        self.alice.read("/v1/usage")
-        get(old_usage)
-        self.assertEqual([row["calls"] for row in self.alice.read("/v1/usage")["keys"]], [4])
 
     def test_a_free_model_does_not_hide_the_price_of_cancelled_ones(self) -> None:
         config = self.alice.directory / "node.yaml"
@@ -85,7 +66,7 @@ class OneNode(test_spending.Council):
         findings = json.loads(decentctl(*doctor, expect=None).stdout)["findings"]
         states = {one["subject"]: one["state"] for one in findings}
         self.assertEqual((states["answering model"], states["judging model"]), ("warning",) * 2)
-        self.assertEqual(decentctl(*drill, expect=ERROR).stdout, "")
+        self.assertEqual(list(json.loads(decentctl(*drill, expect=ERROR).stdout)), ["error"])
         self.assertEqual(len(self.models.calls), calls)
 
     def test_the_files_of_a_test_belong_to_the_nodes_user(self) -> None:

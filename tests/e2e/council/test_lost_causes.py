@@ -5,7 +5,7 @@ import time
 import unittest
 
 import test_cancel
-from exit_statuses import UNREACHABLE
+from exit_statuses import REFUSED, UNREACHABLE
 from fake_model import ANSWER, JUDGE
 from http_cluster import CHAT, authorized, error_code, question
 from programs import concurrently, decentctl, wait_until
@@ -23,7 +23,7 @@ class MissingNodes(test_cancel.Council):
         batch = self.piped(*self.batch(4))
         (status, _, reply), _ = concurrently(
             self.cluster.chat,
-            lambda: decentctl("ask", "Why?", *self.cluster.at(), expect=test_cancel.REFUSED),
+            lambda: decentctl("ask", "Why?", *self.cluster.at(), expect=REFUSED),
         )
         self.assertEqual(batch.wait(), UNREACHABLE)
         self.assertEqual((status, error_code(reply), self.models.calls), (503, "no_quorum", []))

@@ -175,7 +175,8 @@ class Decisions(unittest.TestCase):
 
     def batch(self, *options, **how):
         self.done = self.home.run(*self.command(), *options, **how)
-        return json.loads(self.done.stdout or "null")
+        report = json.loads(self.done.stdout)
+        return None if "error" in report else report
 
     @contextlib.contextmanager
     def editing(self):
@@ -613,7 +614,8 @@ class Decisions(unittest.TestCase):
             with self.editing() as rows:
                 rows[0]["decision"] = "1.10"
                 rows.reverse()
-            self.assertEqual((self.batch()["kept_copy"], self.done.stderr), (None, ""))
+            self.assertIsNone(self.batch()["kept_copy"])
+            self.assertRegex(self.done.stderr, r"\A(.*--excel.*\n)?\Z")
             self.assertCountEqual(self.folder.iterdir(), [self.file, self.out])
 
     def test_decisions_survive_a_deleted_column_unless_it_identified_their_rows(self):

@@ -52,7 +52,7 @@ class Spreadsheets(unittest.TestCase):
         self.file.write_bytes(content)
         command = "evaluate", self.file, "--check", "--json", "--grader", "echo true"
         self.done = decentctl(*command, *(options or PROMPT), expect=expect)
-        return [row["prompt"] for row in json.loads(self.done.stdout or "[]")]
+        return [] if expect else [row["prompt"] for row in json.loads(self.done.stdout)]
 
     def test_a_cell_of_several_lines_in_an_export_gets_no_advice(self):
         for start in "id,text\n1,", "text\n":
