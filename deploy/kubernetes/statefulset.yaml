@@ -90,6 +90,11 @@ spec:
                 mkdir -p roster.yaml.earlier
                 find $stored -maxdepth 1 -name 'earlier-*' -exec cp -t roster.yaml.earlier {} +
                 [ "$(epoch $stored)" -lt "$(epoch .)" ] || { cp $stored/roster.yaml next; mv next roster.yaml; }
+                # The keys of all pods. An image before 0.13 rejects the setting.
+                if [ -s $stored/own ] && ! grep -q '^  own:' node.yaml &&
+                  decentctl config show | grep -q 'peers\.own'; then
+                  sed -i "s/^peers:$/&\n  own: [$(paste -sd, $stored/own)]/" node.yaml
+                fi
               fi
               echo "{nodes: ['127.0.0.1:8400'], key: client.key, roster: roster.yaml}" >client.yaml
           envFrom: [{configMapRef: {name: decentd-member, optional: true}}]

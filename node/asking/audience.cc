@@ -24,7 +24,7 @@ MemberList MembersOutside(MemberList members, const MemberList& others) {
 }
 
 Audience AudienceOf(const Roster& roster, const Query& query) {
-  Audience audience{.chosen = !query.members.empty()};
+  Audience audience{.chosen = !query.members.empty(), .local = query.local};
   for (const RosterNode& node : roster.nodes()) {
     if (audience.chosen && std::ranges::count(query.members, node.name) == 0) continue;
     const bool answers = node.worker && query.candidates.empty();
@@ -38,6 +38,7 @@ Audience CommonAudience(Audience one, const Audience& other) {
   one.members = MembersAmong(one.members, other.members);
   one.checkers = MembersOutside(checking, one.members);
   one.chosen |= other.chosen;
+  one.local |= other.local;
   return one;
 }
 

@@ -11,6 +11,7 @@ struct Audience {
   MemberList members{};   // each with its model
   bool chosen = false;    // the user has named them; otherwise they were the whole council
   MemberList checkers{};  // further members, which may receive only checks
+  bool local = false;     // a part of the text has stayed on the node of its only member
 };
 
 // Both keep the order of `members`.

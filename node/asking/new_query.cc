@@ -38,6 +38,7 @@ absl::Status NoReceiverLeft(const Audience& receivers, const MemberList& others)
 
 NewQuery::NewQuery(Query settings, Transcript text) : Query(std::move(settings)) {
   members.clear();
+  local = false;  // the signing side decides
   SetText(std::move(text));
 }
 
@@ -62,6 +63,7 @@ void NewQuery::Repeat(const Roster& roster, const Query& round) {
 void NewQuery::Become(const Roster& roster, Query round) {
   std::vector<ChatMessage> text = std::exchange(round.messages, {});
   static_cast<Query&>(*this) = round;
+  local = false;
   Repeat(roster, round);
   messages = std::move(text);
 }

@@ -19,10 +19,10 @@ std::string ProofFileOf(const InquiryResult& result) {
 
 absl::StatusOr<InquiryResult> VerifyProofFile(std::string_view bytes, const Roster* trusted) {
   const size_t size = FirstBundleSize(bytes);
-  absl::StatusOr<CheckedBundle> first = VerifyBundle(bytes.substr(0, size), trusted);
+  absl::StatusOr<CheckedBundle> first = VerifyBundleOrLocal(bytes.substr(0, size), trusted);
   if (!first.ok()) return first.status();
   if (size == bytes.size()) return ResultOfOneRound(*std::move(first));
-  absl::StatusOr<CheckedBundle> second = VerifyBundle(bytes.substr(size), trusted);
+  absl::StatusOr<CheckedBundle> second = VerifyBundleOrLocal(bytes.substr(size), trusted);
   if (!second.ok()) return InvalidArgument(second.status().message(), " (in the second bundle)");
   if (first->query.parent) std::swap(first, second);
   return JoinPasses(*std::move(first), *std::move(second));

@@ -12,7 +12,7 @@ namespace decentd {
 
 std::string ProofFileOf(const InquiryResult& result);
 
-// As VerifyBundle. Two bundles must also pass the check `parent`.
+// As VerifyBundleOrLocal. Two bundles must also pass the check `parent`.
 absl::StatusOr<InquiryResult> VerifyProofFile(std::string_view bytes, const Roster* trusted);
 
 // Runs the check `parent`. The result's proof is the round whose reply the client receives.

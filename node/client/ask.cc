@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "node/asking/signed_query.h"
+#include "node/client/member_node.h"
+#include "node/codec/peer_codec.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -73,9 +75,8 @@ Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool a
 
 // The client waits instead of the nodes, so that one node without a quorum causes no delay, and a
 // frozen node is still noticed.
-Submission SubmitPatiently(const Asker& asker, const Envelope& query, const RoundId& round,
+Submission SubmitPatiently(const Asker& asker, const CouncilClients& nodes, const Envelope& query,
                            const AskProgress& progress) {
-  const CouncilClients nodes = asker.NodesFor(round);
   const absl::Time start = absl::Now();
   while (true) {
     Submission submitted = SubmitTo(nodes, query, asker.submit_to_all, progress);
@@ -91,6 +92,14 @@ Submission SubmitPatiently(const Asker& asker, const Envelope& query, const Roun
         std::min(asker.timeout / 2, for_budget ? asker.timeout : progress.wait_for_quorum);
     if (absl::Now() - start >= patience || progress.cancelled()) return submitted;
   }
+}
+
+absl::StatusOr<CouncilClients> ReceiversOf(const Envelope& envelope, CouncilClients listed,
+                                           const Roster* trusted) {
+  const std::optional<Query> query = DecodeQuery(envelope.body);
+  if (!query || !query->local) return listed;
+  if (trusted == nullptr) return InvalidArgument("a local question needs a trusted roster");
+  return NodeOfLocalQuery(listed, *trusted, *query);
 }
 
 FetchFailure Refusal(const Submission& submitted) {
@@ -128,8 +137,15 @@ absl::StatusOr<Envelope> Asker::Sign(const NewQuery& query) const {
     status = AskInTurn<NodeStatus>(nodes, &CouncilClient::GetStatus);
   }
   if (trusted != nullptr) {
-    return SignNewQuery(query, key, trusted->cluster_id(), lifetime, trusted,
-                        status.ok() ? UnreachableIn(*status, *trusted) : NodeSet(), utc_offset);
+    NewQuery addressed = query;
+    if (absl::Status allowed = addressed.Address(trusted); !allowed.ok()) return allowed;
+    const absl::StatusOr<bool> local = MustBeLocal(nodes, *trusted, addressed);
+    addressed.local = local.value_or(false);
+    absl::StatusOr<Envelope> envelope =
+        SignNewQuery(std::move(addressed), key, trusted->cluster_id(), lifetime, trusted,
+                     status.ok() ? UnreachableIn(*status, *trusted) : NodeSet(), utc_offset);
+    // A fault of the question itself comes first.
+    return envelope.ok() && !local.ok() ? local.status() : std::move(envelope);
   }
   if (!status.ok()) return status.status();
   return SignNewQuery(query, key, status->cluster_id, lifetime, nullptr, {}, utc_offset);
@@ -147,7 +163,13 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
                                                      const AskProgress& progress) const {
   const absl::Time deadline = absl::Now() + timeout;
   const RoundId round{Sha256(query.body)};
-  const Submission submitted = SubmitPatiently(*this, query, round, progress);
+  const absl::StatusOr<CouncilClients> receivers = ReceiversOf(query, NodesFor(round), trusted);
+  if (!receivers.ok()) {
+    using enum FetchFailure::Kind;
+    return FetchFailure{IsUnreachable(receivers.status()) ? kUnreachable : kRefused,
+                        receivers.status()};
+  }
+  const Submission submitted = SubmitPatiently(*this, *receivers, query, progress);
   // A call from a more lenient node would evade the operator's protection.
   const bool unprotected = std::ranges::any_of(
       submitted.refusals, [](const auto& one) { return DemandsAssurance(one.second); });
@@ -166,7 +188,8 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
     }
   }
   auto result =
-      WatchToProof(submitted.clients, round, {query, submitted.taken}, trusted, deadline, progress);
+      WatchToProof(submitted.clients, round, {query, submitted.taken, /*may_resend=*/true}, trusted,
+                   deadline, progress);
   auto* failure = std::get_if<FetchFailure>(&result);
   if (failure != nullptr && failure->kind == FetchFailure::Kind::kTimedOut) {
     failure->status = absl::DeadlineExceededError(StateInWords(submitted.clients, round));

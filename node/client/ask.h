@@ -22,12 +22,14 @@ struct Asker {
   bool submit_to_all = false;  // otherwise to the first node that accepts the question
   UtcOffset utc_offset{};      // as for SignNewQuery
 
-  // Has the errors of SignNewQuery and, without a trusted roster, those of AskInTurn.
+  // Has the errors of SignNewQuery and MustBeLocal and, without a trusted roster, those of
+  // AskInTurn.
   absl::StatusOr<Envelope> Sign(const NewQuery& query) const;
 
   // For a round of this asker. Each of these nodes also shows it to a key with the scope `ask`.
   CouncilClients NodesFor(const RoundId& round) const;
 
+  // A local query goes only to its member's node.
   // If a limit of a node causes kRefused, the status is RESOURCE_EXHAUSTED. The status of kTimedOut
   // describes the state of the round.
   std::variant<FetchedBundle, FetchFailure> Ask(const Envelope& query,

@@ -301,6 +301,16 @@ absl::StatusOr<NodeStatus> CouncilClient::GetStatus() const {
   return FromJson<NodeStatus>(json->value("node", Json::object()));
 }
 
+absl::StatusOr<std::pair<NodeStatus, std::string>> CouncilClient::Challenge(
+    const Digest& challenge) const {
+  const absl::StatusOr<Json> json =
+      JsonOf(Perform(address_, options_, {.path = "/v1/nodes?challenge=" + challenge.Hex()}));
+  if (!json.ok()) return json.status();
+  absl::StatusOr<NodeStatus> status = FromJson<NodeStatus>(json->value("node", Json::object()));
+  if (!status.ok()) return status.status();
+  return std::pair(*std::move(status), TextAt(*json, {"signed_challenge"}));
+}
+
 absl::StatusOr<std::vector<PublicKey>> CouncilClient::ListKeys() const {
   absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, {.path = "/v1/roster"}));
   if (!json.ok()) return json.status();

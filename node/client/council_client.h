@@ -70,6 +70,8 @@ class CouncilClient {
   // The body of any route, which can take as long and be as large as a bundle.
   absl::StatusOr<std::string> Get(const std::string& path) const;
   absl::StatusOr<NodeStatus> GetStatus() const;
+  // The same, with the node's reply to the challenge, as for IsSignedChallenge.
+  absl::StatusOr<std::pair<NodeStatus, std::string>> Challenge(const Digest& challenge) const;
   absl::StatusOr<std::vector<PublicKey>> ListKeys() const;  // of the node's present roster
   // Adds the guard that the node demands from this client.
   absl::Status AddGuard(ToolOffer& offer) const;

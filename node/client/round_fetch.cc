@@ -76,7 +76,7 @@ std::variant<FetchedBundle, FetchFailure> FetchChecked(
       continue;
     }
     absl::StatusOr<CheckedBundle> bundle =
-        bytes.ok() ? VerifyBundle(*bytes, trusted) : absl::StatusOr<CheckedBundle>(bytes.status());
+        bytes.ok() ? VerifyBundleOrLocal(*bytes, trusted) : bytes.status();
     if (bundle.ok() && bundle->round != round) {
       bundle = absl::InvalidArgumentError(absl::StrCat(
           "round: expected a proof of this round, found one of ", bundle->round.Hex()));
@@ -188,7 +188,7 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
       gave_up.insert(current);
       note(absl::StrCat(client.url(), " has abandoned the round"));
       if (none_left()) continue;  // keeps the last view
-    } else if (status.code() == absl::StatusCode::kNotFound && !refused.contains(current)) {
+    } else if (absl::IsNotFound(status) && asked.may_resend && !refused.contains(current)) {
       // The node that accepted the question can have stopped before it forwarded the question.
       std::vector<std::string> warnings;
       const absl::Status submitted = client.Submit(asked.query, &warnings).status();

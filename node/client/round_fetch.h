@@ -58,7 +58,8 @@ struct AskProgress {
 
 struct AskedWith {
   const Envelope& query;
-  bool taken;  // a node has accepted it
+  bool taken;       // a node has accepted it
+  bool may_resend;  // each of the nodes may read it
 };
 
 // Watches the round until a node has a valid proof. If a node disconnects, abandons the round or sends an

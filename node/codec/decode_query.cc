@@ -204,6 +204,7 @@ std::optional<Query> DecodeQuery(std::string_view body) {
                           proto.parent().prompt_version()};
     if (!IsSecondPass(query)) return std::nullopt;
   }
+  query.local = proto.local();
   query.review = proto.review();
   if (query.review && !CanBeReview(query)) return std::nullopt;
   return query;

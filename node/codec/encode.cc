@@ -219,6 +219,7 @@ std::string EncodeBody(const Query& value) {
     SetToolCalls(candidate.tool_calls, c);
   }
   proto.set_review(value.review);
+  proto.set_local(value.local);
   proto.set_wait_for_all(value.wait_for_all);
   proto.set_judges_optional(value.judges_optional);
   proto.set_policy(value.policy);

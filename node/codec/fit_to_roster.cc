@@ -93,6 +93,12 @@ bool HasValidMembers(const Query& query, const Roster& roster) {
   return query.members.empty() || !EmptyPanelOf(roster, query);
 }
 
+// If one query could run in both seats, its replayed proof could halt the node.
+bool IsForThisSeat(const Query& query, const Roster& roster) {
+  if (!roster.only_voter()) return !query.local;
+  return query.local && roster.only_voter() == OnlyMember(roster, query);
+}
+
 bool HasFewReviewers(const Query& query, const Roster& roster) {
   return !query.review || RosterOf(roster, {}, query).panel_size(Phase::kAnswer) <=
                               static_cast<int>(limits::kMaxReviewers);
@@ -104,7 +110,8 @@ bool FitsRoster(const Query& query, const Roster& roster) {
   Fitter fitter{roster};
   VisitQuery(query, fitter);
   return fitter.fits && query.messages.size() <= roster.max_query_messages() &&
-         HasValidMembers(query, roster) && HasFewReviewers(query, roster);
+         HasValidMembers(query, roster) && IsForThisSeat(query, roster) &&
+         HasFewReviewers(query, roster);
 }
 
 bool FitsRoster(const Payload& payload, const Roster& roster) {

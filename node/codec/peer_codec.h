@@ -52,7 +52,7 @@ std::optional<Envelope> FromProto(types::v1::Envelope&& envelope);       // the 
 template <class T>
 Envelope SignStatement(const Signer& signer, const Roster& roster, NodeIndex self, const T& value) {
   Envelope e{KindOf(value), self.value, EncodeBody(value), {}};
-  e.signature = signer.Sign(KindName(e.kind), roster.cluster_id(), e.body);
+  e.signature = signer.Sign(KindName(e.kind), roster.statement_id(), e.body);
   return e;
 }
 Envelope SignQuery(const Signer& client, const Digest& cluster_id, const Query& query);

@@ -48,6 +48,11 @@ size_t MemoryOf(const AnyVerified& value) {
                          value);
 }
 
+bool IsVoter(const Roster& roster, uint32_t author) {
+  const std::optional<NodeIndex>& only = roster.only_voter();
+  return only ? author == only->value : author < static_cast<uint32_t>(roster.n());
+}
+
 bool HasEcho(const Votes& votes, const Slot& slot, const Digest& digest) {
   return std::any_of(votes.votes.begin(), votes.votes.end(), [&](const Vote& vote) {
     const auto* echo = std::get_if<vote::Echo>(&vote);
@@ -121,9 +126,8 @@ std::optional<FaultKind> Verifier::CheckShape(const Envelope& envelope) const {
   const size_t max_bytes =
       envelope.kind == Kind::kQuery ? roster_.max_query_bytes() : MaxBodyBytes(envelope.kind);
   if (envelope.body.size() > max_bytes) return FaultKind::kTooLarge;
-  const bool known = envelope.kind == Kind::kQuery
-                         ? envelope.author == kClientAuthor
-                         : envelope.author < static_cast<uint32_t>(roster_.n());
+  const bool known = envelope.kind == Kind::kQuery ? envelope.author == kClientAuthor
+                                                   : IsVoter(roster_, envelope.author);
   if (!known) return FaultKind::kUnknownAuthor;
   if (envelope.signature.size() != kSignatureBytes) return FaultKind::kBadSignature;
   return std::nullopt;
@@ -177,8 +181,8 @@ std::optional<VerifiedCancellation> Verifier::VerifyCancellation(
 
 bool Verifier::IsSigned(const PublicKey& key, const Envelope& envelope) const {
   signatures_verified_.fetch_add(1, std::memory_order_relaxed);
-  return scheme_.Verify(key, KindName(envelope.kind), roster_.cluster_id(), envelope.body,
-                        envelope.signature);
+  const Digest& id = envelope.kind == Kind::kQuery ? roster_.cluster_id() : roster_.statement_id();
+  return scheme_.Verify(key, KindName(envelope.kind), id, envelope.body, envelope.signature);
 }
 
 std::variant<AnyVerified, FaultKind> Verifier::Verify(Envelope envelope) const {

@@ -62,6 +62,16 @@ void ReadPeers(MapReader reader, NodeConfig& config) {
       reader.ProblemAt("proxy", "expected http://HOST:PORT, without a user, password or path");
     }
   }
+  std::vector<std::string> own;
+  reader.AnyStrings("own", own);
+  for (const std::string& text : own) {
+    if (const std::optional<PublicKey> key = PublicKey::FromHex(text)) {
+      config.own_peers.push_back(*key);
+    } else {
+      reader.ProblemAt("own", "expected public keys of 64 hexadecimal digits, as in the roster");
+      break;
+    }
+  }
   reader.Finish();
 }
 

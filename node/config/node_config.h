@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "crypto/signer.h"
 #include "node/api/http_options.h"
 #include "node/config/yaml_reader.h"
 #include "node/llm/model_options.h"
@@ -49,6 +50,7 @@ struct NodeConfig {
   std::string roster = "roster.yaml";
   std::string peers_listen = "0.0.0.0:7400";
   std::string peers_proxy{};  // host:port of an HTTP proxy for calls to peers, or empty
+  std::vector<PublicKey> own_peers{};  // the other nodes of this node's operator
   HttpOptions http;
   std::optional<ModelBackend> answer_model;  // absent: the node abstains as a worker
   std::string system_prompt;               // for conversations without a system message

@@ -73,8 +73,8 @@ int BinaryAgreement::zero_inputs() const {
 void BinaryAgreement::Advance(Effects& out) {
   // A node continues to relay after its own decision and in past rounds, because other nodes may
   // need it (SPEC section 14, items 1 and 2). It stops when n-f nodes have decided.
-  const bool settled = decided_by_[0].Size() >= roster_.n() - roster_.f() ||
-                       decided_by_[1].Size() >= roster_.n() - roster_.f();
+  const bool settled = decided_by_[0].Size() >= roster_.needed_voters() ||
+                       decided_by_[1].Size() >= roster_.needed_voters();
   if (!settled) {
     for (auto& [round, state] : rounds_) Relay(round, state, out);
   }
@@ -98,7 +98,7 @@ bool BinaryAgreement::FinishRound(Effects& out) {
   if (state.bin == 0 || !SendAux(state, out)) return false;
 
   // Most votes arrive before the round can end, and save the visit of each node.
-  const int enough = roster_.n() - roster_.f();
+  const int enough = roster_.needed_voters();
   if ((state.aux[0] | state.aux[1] | decided_by_[0] | decided_by_[1]).Size() < enough) return false;
 
   int admissible = 0;

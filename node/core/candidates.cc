@@ -17,8 +17,25 @@ SlotSet CandidateSet(const Query& query) {
   return set;
 }
 
+std::optional<NodeIndex> OnlyMember(const Roster& roster, const Query& query) {
+  const Roster chosen = roster.Chosen(query.members);
+  std::optional<NodeIndex> only;
+  for (NodeIndex node{0}; node.value < roster.n(); ++node.value) {
+    if (!chosen.panel(Phase::kAnswer).Has(node) && !chosen.panel(Phase::kSheet).Has(node)) continue;
+    if (only) return std::nullopt;
+    only = node;
+  }
+  return only;
+}
+
+Roster VotingRosterOf(const Roster& roster, const Query& query) {
+  const std::optional<NodeIndex> member = query.local ? OnlyMember(roster, query) : std::nullopt;
+  return member ? roster.Twin(*member) : roster;
+}
+
 Roster RosterOf(const Roster& roster, const RoundId& round, const Query& query) {
-  const Roster narrowed = roster.Chosen(query.members).Committee(round, query.committee);
+  const Roster narrowed =
+      VotingRosterOf(roster, query).Chosen(query.members).Committee(round, query.committee);
   return query.candidates.empty() ? narrowed : narrowed.WithoutWorkers();
 }
 

@@ -19,8 +19,14 @@ constexpr size_t CandidatePosition(NodeIndex author) { return author.value - lim
 // The answer set of a round with candidates.
 SlotSet CandidateSet(const Query& query);
 
-// The roster with the panels of this round: without workers if there are candidates, and reduced to
-// the query's members, and then to its committee.
+// No value if the query can reach the models of several members.
+std::optional<NodeIndex> OnlyMember(const Roster& roster, const Query& query);
+
+// The twin of the only member for a local query, and otherwise the same roster.
+Roster VotingRosterOf(const Roster& roster, const Query& query);
+
+// The voting roster with the panels of this round: without workers if there are candidates, and
+// reduced to the query's members, and then to its committee.
 Roster RosterOf(const Roster& roster, const RoundId& round, const Query& query);
 
 // A phase that the round needs, but whose role none of the query's members has. One worker whose

@@ -173,6 +173,7 @@ struct Query : Conversation {
   bool judge_harm = false;  // judges get the instructions about harm, also without a tool call
   std::optional<Parent> parent{};
   std::vector<std::string> members{};  // the names of those that take part, ascending; empty: all
+  bool local = false;  // only the twin of the only member runs the round (Roster::Twin)
 };
 
 struct Sponsor {

@@ -276,7 +276,14 @@ Roster::Roster(uint32_t epoch, std::vector<RosterNode> nodes, RosterParameters p
   const bool by_role = majority && Allows(Feature::kBoundsOfRoles);
   worker_bound_ = by_role ? faulty_workers_ : faulty_members_;
   evaluator_bound_ = by_role ? faulty_evaluators_ : faulty_members_;
-  cluster_id_ = Sha256(CanonicalBytes());
+  cluster_id_ = statement_id_ = Sha256(CanonicalBytes());
+}
+
+Roster Roster::Twin(NodeIndex voter) const {
+  Roster twin = *this;
+  twin.only_voter_ = voter;
+  twin.statement_id_ = Sha256("decentd/local" + std::string(cluster_id_.View()));
+  return twin;
 }
 
 void Roster::Narrow(Phase phase, const NodeSet& members) {

@@ -118,8 +118,10 @@ class Roster {
   bool Allows(Feature feature) const { return parameters_.Allows(feature); }
 
   int n() const { return static_cast<int>(nodes_.size()); }
-  int f() const { return limits::Faulty(n()); }
-  int quorum() const { return limits::Quorum(n()); }
+  int voters() const { return only_voter_ ? 1 : n(); }
+  int f() const { return limits::Faulty(voters()); }
+  int quorum() const { return limits::Quorum(voters()); }
+  int needed_voters() const { return voters() - f(); }  // for a round to end
 
   // The number of faulty models that the selection withstands: f, or more with `majority`. A
   // committee or a choice does not lower it, because all of them can be among its members.
@@ -161,7 +163,14 @@ class Roster {
   // For rounds in which the members only score.
   Roster WithoutWorkers() const;
 
+  // The roster of this node's local rounds. It has the same id, indexes and panels, but one voter.
+  Roster Twin(NodeIndex voter) const;
+  const std::optional<NodeIndex>& only_voter() const { return only_voter_; }  // of a twin
+
   const Digest& cluster_id() const { return cluster_id_; }
+  // The nodes' signatures cover this id. A twin has its own, so its statements never count in a
+  // council's proof or in a receipt.
+  const Digest& statement_id() const { return statement_id_; }
   std::string CanonicalBytes() const;  // input of cluster_id; without addresses
   // Returns a roster without addresses, or no value if the bytes are not canonical.
   static std::optional<Roster> FromCanonicalBytes(std::string_view bytes);
@@ -178,7 +187,8 @@ class Roster {
   NodeSet workers_, evaluators_;
   int faulty_workers_ = 0, faulty_evaluators_ = 0, faulty_members_ = 0;
   int worker_bound_ = 0, evaluator_bound_ = 0;
-  Digest cluster_id_;
+  Digest cluster_id_, statement_id_;
+  std::optional<NodeIndex> only_voter_;
 };
 
 }  // namespace decentd

@@ -59,7 +59,7 @@ bool IsIdle(const Vote& vote, Phase phase, const SetAgreement& set) {
 int64_t Round::MaxHoldMs() const {
   const Phase phase = answers_.ended() ? Phase::kSheet : Phase::kAnswer;
   const SetAgreement& present = set(phase);
-  const bool collects = IsLargeCouncil(roster_.n()) && !cancellation_ && !present.closing();
+  const bool collects = IsLargeCouncil(roster_.voters()) && !cancellation_ && !present.closing();
   const int64_t idle_ms = std::min(kMaxIdleHoldMs, present.hard_ms() / kIdleHoldsInHardDeadline);
   const int n = roster_.n();
   const int64_t full_wave_ms = WaveMs(n) * std::max(n, kNodesOfPlainWave) / kNodesOfPlainWave;

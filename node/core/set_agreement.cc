@@ -194,7 +194,7 @@ void SetAgreement::Advance(Effects& out) {
 // loses no time (SPEC section 14, item 10).
 void SetAgreement::StartDeadlines(Effects& out) {
   if (deadlines_started_ || !entered_by_.Has(self_) ||
-      entered_by_.Size() < roster_.n() - roster_.f()) {
+      entered_by_.Size() < roster_.needed_voters()) {
     return;
   }
   deadlines_started_ = true;

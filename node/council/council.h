@@ -80,6 +80,7 @@ struct RoundSummary {
   Obstacle obstacle{};
   std::string sponsor{};  // the asking member, as this node charges it; empty: unknown
   std::string ending{};  // "review", an EndingName, or empty; the API adds it from the proof
+  bool local = false;    // no other node has it
 };
 
 // One roster that a node has adopted, as it sees it.
@@ -145,6 +146,8 @@ struct NodeStatus {
   // Each of these members is the only connection between some other reachable members.
   std::vector<std::string> hubs{};
   std::string answer_provider{}, judge_provider{};  // of this node; empty without the model
+  std::vector<PublicKey> own_peers{};  // peers.own
+  bool shared = true;                  // the roster has a node of another operator
   // Why no new round could end. Empty with a quorum, and while the node's links are coming up.
   std::string no_quorum{};
   bool linking = false;  // some members are missing, but their links can still be coming up

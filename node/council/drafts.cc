@@ -53,7 +53,7 @@ void DraftBoard::RequestWith(const void* owner, RequestDraft request) {
 }
 
 void DraftBoard::Expect(const RoundId& round, const Query& query) {
-  if (query.members.size() == 1) {
+  if (query.members.size() == 1 && !query.local) {
     const std::lock_guard lock(requests_mutex_);
     for (const auto& [owner, request] : requests_) request(round, query);
   }

@@ -32,6 +32,7 @@ decentd_library(daemon
     service_manager.cc
     signals.cc
     thread_limit.cc
+    twin.cc
   DEPS api config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
 target_link_libraries(daemon PRIVATE PkgConfig::utf8proc)
 # GCC 12 has a false warning where DraftRelay::Reads compares a string that was moved.

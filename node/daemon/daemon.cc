@@ -144,7 +144,9 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
               .owners = std::make_shared<RoundOwners>(owners, seats),
               .waiting = waiting,
               .prices_before_bills = OwnAndListPrices(spending),
-              .members_at_upgrade = MembersAtUpgrade(store, seats, seats.present())});
+              .members_at_upgrade = MembersAtUpgrade(store, seats, seats.present()),
+              .own_nodes = seats.own_nodes(),
+              .identity = &seats.identity()});
 }
 
 std::string BackendName(const ModelBackend& backend) {

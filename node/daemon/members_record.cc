@@ -90,7 +90,7 @@ absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, const std::
 
 absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
                                 std::chrono::milliseconds patience, int64_t since_unix_ms) {
-  const auto keyspaces = seat_table::Keyspaces(store);
+  const auto keyspaces = seat_table::KeyspacesWithTwins(store);
   if (!keyspaces.ok()) return keyspaces.status();
   Table table(now_unix_ms, since_unix_ms);
   TallyClock::duration left = patience;
@@ -102,7 +102,7 @@ absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
 }
 
 absl::Status StoreTallies(Store& store, Cursors& cursors, const std::stop_token& stop) {
-  const auto keyspaces = seat_table::Keyspaces(store);
+  const auto keyspaces = seat_table::KeyspacesWithTwins(store);
   if (!keyspaces.ok()) return keyspaces.status();
   for (const std::string& prefix : *keyspaces) {
     Keyspace keyspace(store, prefix);

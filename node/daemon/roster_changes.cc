@@ -63,7 +63,7 @@ absl::StatusOr<RosterStatus> RosterChanges::Adopt(const Roster& roster) {
   // As at a start with this roster, a closing one makes room.
   if (const std::vector<Seats::Served> served = seats_.Serving();
       served.size() == 2 && served[0].closing && served[1].roster.epoch() < roster.epoch() &&
-      roster.FindKey(self_) && served[0].seat->council().Status().awaited_open == 0) {
+      roster.FindKey(self_) && served[0].seat->Status().awaited_open == 0) {
     const absl::Status retired = seats_.Retire(/*now=*/true, /*anyway=*/true).status();
     if (!retired.ok()) return retired;
   }
@@ -107,8 +107,8 @@ void RosterChanges::ReportObstacles(const Roster& base, const Roster& next,
   report.members_needed = next.n() - next.f();
   std::optional<NodeStatus> of_base, of_next;
   for (const Seats::Served& one : seats_.Serving()) {
-    if (one.roster.cluster_id() == base.cluster_id()) of_base = one.seat->council().Status();
-    if (one.roster.cluster_id() == next.cluster_id()) of_next = one.seat->council().Status();
+    if (one.roster.cluster_id() == base.cluster_id()) of_base = one.seat->Status();
+    if (one.roster.cluster_id() == next.cluster_id()) of_next = one.seat->Status();
   }
   if (!of_base) return;  // retired in this moment
   std::vector<std::string> missing;
@@ -234,8 +234,8 @@ absl::Status RosterChanges::MakeRoom(const Roster& next, const Roster& present) 
   if (served[0].roster.cluster_id() == present.cluster_id()) return seats_.AbandonNewest();
   // A handover would wait for a quorum that may have moved on. Without one, as after a restored
   // backup, the roster would be closing for its longest_lifetime.
-  if (served[0].seat->council().Status().awaited_open == 0 &&
-      (!hands_over || !HasQuorum(served[1].seat->council().Status()))) {
+  if (served[0].seat->Status().awaited_open == 0 &&
+      (!hands_over || !HasQuorum(served[1].seat->Status()))) {
     return seats_.Retire(/*now=*/true, /*anyway=*/true).status();
   }
   return absl::ResourceExhaustedError(
@@ -340,8 +340,8 @@ void RosterChanges::Advance(int64_t monotonic_ms) {
     return;
   }
   const Roster &old = served[0].roster, &next = served[1].roster;
-  const NodeStatus of_old = served[0].seat->council().Status();
-  const NodeStatus of_next = served[1].seat->council().Status();
+  const NodeStatus of_old = served[0].seat->Status();
+  const NodeStatus of_next = served[1].seat->Status();
   const auto has_switched = [&](const PublicKey& member) {
     return environment_.notices->Find({NoticeKind::kSwitched, member, next.cluster_id()}) !=
            nullptr;

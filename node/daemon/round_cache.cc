@@ -101,7 +101,7 @@ absl::StatusOr<bool> Derive(const Store& store, Entry& entry, std::chrono::nanos
     if (!damaged) return bundle.status();
     bundle = "";
   }
-  const auto proof = VerifyBundle(*bundle, nullptr, 0, CheckedBeforeStoring());
+  const auto proof = VerifyBundleOrLocal(*bundle, nullptr, CheckedBeforeStoring());
   entry.tally = members::EncodeTally(proof.ok() ? members::TallyOf(*proof) : members::Tally{});
   entry.origin = Concat(kVersion, proof.ok() ? OriginOf(proof->query) : "");
   entry.words = proof.ok() ? SearchWords(SearchedText(*proof)) : "";

@@ -183,18 +183,35 @@ struct Search {
 }  // namespace decentd::round_cache
 
 namespace decentd {
+namespace {
+
+// Times cannot identify the last round, because the clock can have been ahead. They only decide
+// between a seat and its twin.
+std::optional<std::string> LastRoundOf(Council& council, Store& store) {
+  const auto start_of = [&council](const std::string& hex) {
+    const RoundId round{Digest::FromHex(hex).value_or(Digest{})};
+    return council.GetRound(round).value_or(RoundSummary{}).started_unix_ms;
+  };
+  std::optional<std::string> last;
+  for (const std::string& seat :
+       seat_table::Keyspaces(store).value_or(std::vector<std::string>())) {
+    const auto of_seat = Keyspace(store, seat).Get(keys::kLastRound);
+    const auto of_twin = Keyspace(store, seat_table::TwinKeyspaceOf(seat)).Get(keys::kLastRound);
+    if (of_seat.ok()) last = *of_seat;
+    if (of_twin.ok() && (!of_seat.ok() || start_of(*of_twin) > start_of(*of_seat))) last = *of_twin;
+  }
+  return last;
+}
+
+}  // namespace
 
 absl::StatusOr<FoundRounds> SearchRounds(Council& council, Store& store, const RoundFilter& filter,
                                          std::chrono::nanoseconds patience) {
-  const auto keyspaces = seat_table::Keyspaces(store);
+  const auto keyspaces = seat_table::KeyspacesWithTwins(store);
   if (!keyspaces.ok()) return keyspaces.status();
   RoundFilter resolved = filter;
-  // Times cannot identify the last round, because the clock can have been ahead.
   if (filter.id_prefix == "last") {
-    for (const std::string& prefix : *keyspaces) {
-      resolved.id_prefix =
-          Keyspace(store, prefix).Get(keys::kLastRound).value_or(resolved.id_prefix);
-    }
+    resolved.id_prefix = LastRoundOf(council, store).value_or(resolved.id_prefix);
   }
   round_cache::Search search{council, store, resolved, *keyspaces, patience};
   if (absl::Status status = search.AddAll(); !status.ok()) return status;
@@ -209,7 +226,7 @@ std::vector<RoundId> RoundsWithPrefix(Store& store, std::string_view prefix) {
   };
   const std::string first = Concat(keys::kSummary, prefix);
   for (const std::string& keyspace :
-       seat_table::Keyspaces(store).value_or(std::vector<std::string>())) {
+       seat_table::KeyspacesWithTwins(store).value_or(std::vector<std::string>())) {
     Keyspace(store, keyspace).Scan(first, PrefixEnd(first), false, add).IgnoreError();
   }
   return rounds;

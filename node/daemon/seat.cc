@@ -1,5 +1,6 @@
 #include "node/daemon/seat.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -72,6 +73,14 @@ Receivers::Options ReceiversOf(const SeatEnvironment& environment, const Roster&
           {changed.answer, changed.judge}};
 }
 
+Driver::Log LogOf(const SeatEnvironment& environment) {
+  return [logger = environment.logger](Driver::Severity severity, const LogFields& fields,
+                                       const std::string& text) {
+    Log(*logger, severity == Driver::Severity::kWarning ? spdlog::level::warn : spdlog::level::info,
+        fields, text);
+  };
+}
+
 }  // namespace
 
 Retention RetentionOf(const NodeConfig& config, const Roster& roster) {
@@ -83,6 +92,21 @@ Retention RetentionOf(const NodeConfig& config, const Roster& roster) {
   return retention;
 }
 
+void AddCounts(const NodeStatus& other, NodeStatus& whole) {
+  whole.rounds_open += other.rounds_open;
+  whole.rounds_stored += other.rounds_stored;
+  whole.signatures_verified += other.signatures_verified;
+  whole.synced_writes += other.synced_writes;
+  whole.bytes_written += other.bytes_written;
+  whole.evidence += other.evidence;
+  whole.mailbox_inputs += other.mailbox_inputs;
+  whole.responding = whole.responding && other.responding;
+  if (whole.voting && !other.voting) {
+    whole.voting = false;
+    whole.not_voting_because = other.not_voting_because;
+  }
+}
+
 Seat::Seat(const SeatEnvironment& environment, const SeatRecord& record, NodeIndex self)
     : roster_(record.roster),
       self_(self),
@@ -90,14 +114,8 @@ Seat::Seat(const SeatEnvironment& environment, const SeatRecord& record, NodeInd
       verifier_(roster_, RememberingEd25519Scheme()),
       drafts_(environment.drafts),
       relay_(std::make_shared<DraftRelay>(drafts_)),
-      driver_(verifier_, store_, environment.models, environment.version,
-              [logger = environment.logger](Driver::Severity severity, const LogFields& fields,
-                                            const std::string& text) {
-                Log(*logger,
-                    severity == Driver::Severity::kWarning ? spdlog::level::warn
-                                                           : spdlog::level::info,
-                    fields, text);
-              }) {}
+      driver_(verifier_, store_, environment.models, environment.version, LogOf(environment)),
+      twin_(environment, record, self, LogOf(environment)) {}
 
 Seat::~Seat() { Stop(); }
 
@@ -140,6 +158,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
       Replica::Recover(roster, options, environment.identity, seat->verifier_, seat->store_,
                        Driver::Clock(), &first);
   if (!replica.ok()) return replica.status();
+  if (absl::Status twin = seat->twin_.Start(environment, options); !twin.ok()) return twin;
 
   LinkOptions link_options;
   link_options.self = *self;
@@ -203,6 +222,21 @@ void Seat::StartRelay() {
   });
 }
 
+NodeStatus Seat::Status() {
+  NodeStatus status = driver_.Status();
+  const NodeStatus local = twin_.driver().Status();
+  status.rosters.front().rounds_open += local.rounds_open;
+  status.awaited_open += local.awaited_open;
+  status.awaited_ended += local.awaited_ended;
+  status.awaited_phases_ms = std::max(status.awaited_phases_ms, local.awaited_phases_ms);
+  if (status.oldest_open_unix_ms == 0) {
+    status.oldest_open_unix_ms = local.oldest_open_unix_ms;
+    status.waiting_for = local.waiting_for;
+  }
+  AddCounts(local, status);
+  return status;
+}
+
 std::vector<PeerInfo> Seat::Peers() {
   const auto now = driver_.snapshot();
   std::vector<PeerInfo> infos;
@@ -241,11 +275,13 @@ void Seat::Stop() {
   drafts_->RequestWith(this, nullptr);
   relay_->SendWith(nullptr);
   driver_.Stop();
+  twin_.driver().Stop();
   if (links_) links_->Close();
 }
 
 void Seat::End(const std::string& reason) {
   driver_.End(reason);
+  twin_.driver().End(reason);
   links_->Close();
 }
 

@@ -42,7 +42,9 @@ void InheritReceivers(Store& store, const PublicKey& self, const SeatRecord& bef
   if (!was || !is || before.roster.node(*was).model_family != next.roster.node(*is).model_family) return;
   const absl::StatusOr<std::string> stored = Keyspace(store, before.keyspace).Get(keys::kReceivers);
   if (!stored.ok()) return;
-  writes.Put(next.keyspace + std::string(keys::kReceivers), *stored);
+  for (const std::string& keyspace : {next.keyspace, seat_table::TwinKeyspaceOf(next.keyspace)}) {
+    writes.Put(keyspace + std::string(keys::kReceivers), *stored);
+  }
 }
 
 // The open rounds of a replaced roster need the present addresses of its members too.
@@ -72,24 +74,28 @@ std::optional<NodeSet> RemovedAtStart(const SeatRecord& record, const Roster& co
 
 }  // namespace
 
-Seats::Adopted::Adopted(const SeatEnvironment& environment, SeatRecord of_table,
-                        std::shared_ptr<Seat> taken)
-    : record(std::move(of_table)),
-      store(environment.store, record.keyspace),
-      seat(std::move(taken)),
-      kept(seat ? nullptr : std::make_shared<Board>(store)) {
-  if (kept) CountKeptRounds();
-}
-
-// After an error, the count is too low. Reads of the rounds report the error.
-void Seats::Adopted::CountKeptRounds() {
-  uint64_t count = 0;
-  const auto add = [&](std::string_view, std::string_view) {
-    ++count;
+Seats::Shelf::Shelf(Store& whole, const std::string& keyspace, Roster of_rounds, Driver* running)
+    : roster(std::move(of_rounds)),
+      store(whole, keyspace),
+      driver(running),
+      kept(driver != nullptr ? nullptr : std::make_unique<Board>(store)) {
+  const auto count = [this](std::string_view, std::string_view) {
+    ++kept_rounds;
     return true;
   };
-  store.Scan(keys::kByTime, PrefixEnd(keys::kByTime), false, add).IgnoreError();
-  kept_rounds = count;
+  // After an error, the count is too low. Reads of the rounds report the error.
+  if (kept) store.Scan(keys::kByTime, PrefixEnd(keys::kByTime), false, count).IgnoreError();
+}
+
+Seats::Adopted::Adopted(const SeatEnvironment& environment, SeatRecord of_table,
+                        std::shared_ptr<Seat> taken)
+    : record(std::move(of_table)), seat(std::move(taken)) {
+  shelves.emplace_back(environment.store, record.keyspace, record.roster,
+                       seat ? &seat->council() : nullptr);
+  if (const auto self = record.roster.FindKey(environment.identity.public_key())) {
+    shelves.emplace_back(environment.store, seat_table::TwinKeyspaceOf(record.keyspace),
+                         record.roster.Twin(*self), seat ? &seat->twin().driver() : nullptr);
+  }
 }
 
 absl::StatusOr<std::unique_ptr<Seats>> Seats::Open(const SeatEnvironment& environment,
@@ -367,6 +373,18 @@ std::vector<Seats::AdoptedPtr> Seats::served() const {
   std::vector<AdoptedPtr> served = all();
   std::erase_if(served, [](const AdoptedPtr& one) { return one->seat == nullptr; });
   return served;
+}
+
+std::vector<Seats::ShelfPtr> Seats::shelves() const {
+  std::vector<ShelfPtr> shelves;
+  for (const AdoptedPtr& one : all()) {
+    for (Shelf& shelf : one->shelves) shelves.emplace_back(one, &shelf);
+  }
+  return shelves;
+}
+
+OwnNodes Seats::own_nodes() const {
+  return {environment_.identity.public_key(), environment_.config.own_peers};
 }
 
 Seats::AdoptedPtr Seats::Present() const {

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -14,6 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "node/asking/own_nodes.h"
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "node/api/ask/query_check.h"
@@ -59,7 +61,7 @@ class Seats final : public Council {
   void Stop();
 
   // Stores the rounds that the node lacks, within its retention. An unknown roster is added as a
-  // retired one. REQUIRES: the caller trusts the roster, and the proofs belong to it.
+  // retired one. REQUIRES: the caller trusts the roster, and the proofs are of its council.
   absl::Status Import(const Roster& roster, std::vector<CheckedBundle> proofs);
   // As ArchiveExchange::Send. A removed member receives none, also while its roster is closing.
   bool SendArchiveNotice(const PublicKey& member, const std::string& notice) const;
@@ -73,6 +75,9 @@ class Seats final : public Council {
 
   // The oldest active roster, or the one of Switch. New questions use it by default.
   Roster present() const;
+  const Signer& identity() const { return environment_.identity; }
+  OwnNodes own_nodes() const;
+  // Also applies OwnNodes::Check.
   absl::StatusOr<Verified<Query>> Check(const Envelope& envelope) const;
   std::vector<PeerInfo> Peers() const;
   // The difference between the peers' clocks and this node's clock, see clock_offset.h.
@@ -95,18 +100,26 @@ class Seats final : public Council {
   absl::StatusOr<std::vector<StoredEvidence>> EvidenceOf(const RoundId& round) override;
 
  private:
+  // The rounds of a seat or of its twin.
+  struct Shelf {
+    Shelf(Store& whole, const std::string& keyspace, Roster of_rounds, Driver* running);
+    const Roster roster;
+    Keyspace store;
+    Driver* const driver;                   // null if retired
+    const std::unique_ptr<Board> kept;      // the events of a retired roster's rounds, else null
+    std::atomic<uint64_t> kept_rounds = 0;  // of a retired roster
+  };
   // An adopted roster. Immutable, so a change of its state creates a new object. A reference keeps
   // the seat in memory, but the seat can stop.
   struct Adopted {
     Adopted(const SeatEnvironment& environment, SeatRecord of_table, std::shared_ptr<Seat> taken);
-    void CountKeptRounds();
+    Shelf& council() { return shelves.front(); }
     const SeatRecord record;
-    Keyspace store;
-    const std::shared_ptr<Seat> seat;   // null if retired
-    const std::shared_ptr<Board> kept;  // the events of a retired roster's rounds, else null
-    std::atomic<uint64_t> kept_rounds = 0;  // of a retired roster
+    const std::shared_ptr<Seat> seat;  // null if retired
+    std::list<Shelf> shelves;          // the council's, and the twin's if the roster has this node
   };
   using AdoptedPtr = std::shared_ptr<Adopted>;
+  using ShelfPtr = std::shared_ptr<Shelf>;  // keeps its Adopted in memory
 
   explicit Seats(const SeatEnvironment& environment) : environment_(environment) {}
 
@@ -125,7 +138,9 @@ class Seats final : public Council {
   AdoptedPtr Replace(const AdoptedPtr& of, SeatRecord record);
   absl::Status End(const AdoptedPtr& closing, const std::string& reason);
   void AdvanceFile(const Roster& old, const Roster& next) const;
-  void RetainKept(Adopted& kept, int64_t now_unix_ms);
+  absl::Status ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle> proofs,
+                          std::unique_lock<std::mutex> changing);
+  void RetainKept(Shelf& kept, int64_t now_unix_ms);
   void OnHalt(const Seat* found_by, const std::string& reason);
   void SpreadHalts();
 
@@ -133,6 +148,7 @@ class Seats final : public Council {
       const std::function<absl::StatusOr<std::vector<StoredEvidence>>(const Store&)>& read) const;
   std::vector<AdoptedPtr> all() const;
   std::vector<AdoptedPtr> served() const;
+  std::vector<ShelfPtr> shelves() const;
   AdoptedPtr Present() const;
   // `seat`: the status of its seat, or null.
   RosterStatus StatusOf(const Adopted& adopted, const NodeStatus* seat) const;

@@ -40,6 +40,13 @@ bool IsSignedFor(const Verifier& verifier, const Envelope& query) {
   return std::holds_alternative<AnyVerified>(verifier.Verify(query));
 }
 
+// A verifier rejects the queries of the other one before it checks their signatures.
+absl::StatusOr<Verified<Query>> CheckFor(Seat& seat, const Envelope& envelope) {
+  absl::StatusOr<Verified<Query>> query = CheckWith(seat.verifier())(envelope);
+  if (!absl::IsInvalidArgument(query.status())) return query;
+  return CheckWith(seat.twin().verifier())(envelope);
+}
+
 // After its start, a node holds questions until its links are up. With a later roster at its peers,
 // such a question would pay a model and then expire.
 void AddClaimsOfPeers(const std::vector<PeerInfo>& peers, NodeStatus& status) {
@@ -78,14 +85,19 @@ absl::StatusOr<Verified<Query>> Seats::Check(const Envelope& envelope) const {
     const AdoptedPtr& one = adopted[i];
     const Roster& roster = one->record.roster;
     if (one->seat && one->record.state == SeatRecord::State::kActive) {
-      absl::StatusOr<Verified<Query>> query = CheckWith(one->seat->verifier())(envelope);
-      if (query.ok()) return query;
+      absl::StatusOr<Verified<Query>> query = CheckFor(*one->seat, envelope);
+      if (query.ok()) {
+        const absl::Status permitted = own_nodes().Check(roster, **query);
+        return permitted.ok() ? query : permitted;
+      }
       if (refused.ok() || !absl::IsUnauthenticated(query.status())) refused = query.status();
       continue;
     }
     // Each check verifies a signature, so clients could overload the node.
     if (envelope.kind != Kind::kQuery || adopted.size() - i > kMaxRetiredChecks) continue;
-    if (IsSignedFor(Verifier(roster, Ed25519Scheme(), 0), envelope)) {
+    if (std::ranges::any_of(one->shelves, [&](const Shelf& shelf) {
+          return IsSignedFor(Verifier(shelf.roster, Ed25519Scheme(), 0), envelope);
+        })) {
       const Roster now = present();
       return absl::FailedPreconditionError(
           absl::StrCat("the question is signed for the roster of epoch ", roster.epoch(), " (",
@@ -118,22 +130,26 @@ void Seats::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Roun
   std::unique_lock lock(mutex_);
   const absl::Status rejection = rejection_;
   lock.unlock();
-  if (!rejection.ok()) return done(rejection);
+  const bool local = query->local;
+  if (!rejection.ok() && !local) return done(rejection);
   // The peers would reject the question, because they compare its expiry with their own clocks.
-  if (const auto offset = ClockOffsetMs(); offset && std::abs(*offset) > kMaxClockOffsetMs) {
+  const std::optional<double> offset = local ? std::nullopt : ClockOffsetMs();
+  if (offset && std::abs(*offset) > kMaxClockOffsetMs) {
     return done(absl::FailedPreconditionError(absl::StrCat(
         "this node's clock is ", std::abs(static_cast<int64_t>(*offset / 60'000)), " minutes ",
         *offset > 0 ? "behind" : "ahead of",
         " its peers' clocks, so they would reject the question; correct the clock (timedatectl)")));
   }
   for (const AdoptedPtr& one : served()) {
+    Seat& seat = *one->seat;
     // The right verifier has the signature in its cache.
     if (one->record.state == SeatRecord::State::kActive &&
-        IsSignedFor(one->seat->verifier(), *query.envelope())) {
+        IsSignedFor(local ? seat.twin().verifier() : seat.verifier(), *query.envelope())) {
       // A client can send the query of a known round again, to follow that round.
       const absl::Status recent = CheckRosterVersion(one->record.roster.parameters().version);
       if (!recent.ok() && !GetRound(RoundId{query.body_digest()}).ok()) return done(recent);
-      return one->seat->council().Submit(std::move(query), std::move(done));
+      Driver& driver = local ? seat.twin().driver() : seat.council();
+      return driver.Submit(std::move(query), std::move(done));
     }
   }
   done(absl::FailedPreconditionError(
@@ -144,7 +160,9 @@ void Seats::Cancel(const Digest& cluster_id, const RoundId& round, const std::st
                    const std::function<void(absl::StatusOr<RoundId>)>& done) {
   for (const AdoptedPtr& one : served()) {
     if (one->record.roster.cluster_id() != cluster_id) continue;
-    return one->seat->council().Cancel(cluster_id, round, signature, done);
+    Driver& twin = one->seat->twin().driver();
+    Driver& driver = twin.GetRound(round).ok() ? twin : one->seat->council();
+    return driver.Cancel(cluster_id, round, signature, done);
   }
   done(round);  // a retired roster has no open round
 }
@@ -152,12 +170,12 @@ void Seats::Cancel(const Digest& cluster_id, const RoundId& round, const std::st
 absl::StatusOr<std::unique_ptr<Subscription>> Seats::Watch(
     const RoundId& round, uint64_t after_seq, std::function<void(const RoundEvent&)> on_event) {
   FirstFound<std::unique_ptr<Subscription>> found;
-  for (const AdoptedPtr& one : all()) {
+  for (const ShelfPtr& one : shelves()) {
     absl::StatusOr<std::unique_ptr<Subscription>> subscription =
-        one->seat ? one->seat->council().Watch(round, after_seq, on_event)
-                  : one->kept->Watch(round, after_seq, on_event);
+        one->kept ? one->kept->Watch(round, after_seq, on_event)
+                  : one->driver->Watch(round, after_seq, on_event);
     if (subscription.ok()) {
-      subscription = std::make_unique<HeldSubscription<Adopted>>(one, *std::move(subscription));
+      subscription = std::make_unique<HeldSubscription<Shelf>>(one, *std::move(subscription));
     }
     if (found.Take(std::move(subscription))) break;
   }
@@ -166,9 +184,9 @@ absl::StatusOr<std::unique_ptr<Subscription>> Seats::Watch(
 
 absl::StatusOr<RoundSummary> Seats::GetRound(const RoundId& round) {
   FirstFound<RoundSummary> found;
-  for (const AdoptedPtr& one : all()) {
-    if (found.Take(one->seat ? one->seat->council().GetRound(round)
-                             : records::Get({&one->store, &one->record.roster}, round))) {
+  for (const ShelfPtr& one : shelves()) {
+    if (found.Take(one->kept ? records::Get({&one->store, &one->roster}, round)
+                             : one->driver->GetRound(round))) {
       break;
     }
   }
@@ -181,12 +199,12 @@ void Seats::HoldCall(const RoundId& round) {
 
 absl::StatusOr<std::vector<RoundSummary>> Seats::ListRounds(size_t limit,
                                                             std::optional<RoundId> after) {
-  const std::vector<AdoptedPtr> adopted = all();
+  const std::vector<ShelfPtr> held = shelves();
   std::vector<records::Source> sources;
-  for (const AdoptedPtr& one : adopted) sources.push_back({&one->store, &one->record.roster});
   std::vector<RoundSummary> open;
-  for (const AdoptedPtr& one : adopted) {
-    if (one->seat) std::ranges::copy(one->seat->council().snapshot()->open, std::back_inserter(open));
+  for (const ShelfPtr& one : held) {
+    sources.push_back({&one->store, &one->roster});
+    if (!one->kept) std::ranges::copy(one->driver->snapshot()->open, std::back_inserter(open));
   }
   std::ranges::stable_sort(open, std::greater(), &RoundSummary::started_unix_ms);
   return records::List(std::move(open), sources, limit, after);
@@ -194,7 +212,7 @@ absl::StatusOr<std::vector<RoundSummary>> Seats::ListRounds(size_t limit,
 
 absl::StatusOr<std::string> Seats::GetBundle(const RoundId& round) {
   FirstFound<std::string> found;
-  for (const AdoptedPtr& one : all()) {
+  for (const ShelfPtr& one : shelves()) {
     if (found.Take(records::Bundle(one->store, round))) break;
   }
   return std::move(found).Best();
@@ -213,40 +231,31 @@ RosterStatus Seats::StatusOf(const Adopted& adopted, const NodeStatus* seat) con
 
 RosterStatus Seats::StatusNow(const Adopted& adopted) const {
   if (!adopted.seat) return StatusOf(adopted, nullptr);
-  const NodeStatus seat = adopted.seat->council().Status();
+  const NodeStatus seat = adopted.seat->Status();
   return StatusOf(adopted, &seat);
 }
 
 NodeStatus Seats::Status() {
   const AdoptedPtr present = Present();
-  NodeStatus whole = present->seat->council().Status();
+  NodeStatus whole = present->seat->Status();
   std::vector<RosterStatus> rosters;
   for (const AdoptedPtr& one : all()) {
-    whole.rounds_stored += one->kept_rounds;
+    for (const Shelf& shelf : one->shelves) whole.rounds_stored += shelf.kept_rounds;
     if (!one->seat || one == present) {
       rosters.push_back(StatusOf(*one, one == present ? &whole : nullptr));
       continue;
     }
-    const NodeStatus other = one->seat->council().Status();
+    const NodeStatus other = one->seat->Status();
     rosters.push_back(StatusOf(*one, &other));
-    whole.rounds_open += other.rounds_open;
-    whole.rounds_stored += other.rounds_stored;
-    whole.signatures_verified += other.signatures_verified;
-    whole.synced_writes += other.synced_writes;
-    whole.bytes_written += other.bytes_written;
-    whole.evidence += other.evidence;
-    whole.mailbox_inputs += other.mailbox_inputs;
-    whole.responding = whole.responding && other.responding;
-    if (whole.voting && !other.voting) {
-      whole.voting = false;
-      whole.not_voting_because = other.not_voting_because;
-    }
+    AddCounts(other, whole);
   }
   whole.rosters = std::move(rosters);
   whole.started_unix_ms = kProcessStartUnixMs;
   whole.clock_offset_ms = ClockOffsetMs();
   whole.answer_provider = ProviderOfPhase(environment_.config, Phase::kAnswer);
   whole.judge_provider = ProviderOfPhase(environment_.config, Phase::kSheet);
+  whole.own_peers = environment_.config.own_peers;
+  whole.shared = own_nodes().IsShared(present->record.roster);
   if (whole.reachable < whole.n - whole.f) AddClaimsOfPeers(Peers(), whole);
   const std::lock_guard lock(mutex_);
   if (!rejection_.ok() || !whole.voting) whole.no_quorum.clear();  // Submit names the deeper cause
@@ -273,7 +282,7 @@ absl::StatusOr<std::vector<StoredEvidence>> Seats::FromAll(
     const std::function<absl::StatusOr<std::vector<StoredEvidence>>(const Store&)>& read) const {
   std::vector<StoredEvidence> list;
   for (const AdoptedPtr& one : all()) {
-    absl::StatusOr<std::vector<StoredEvidence>> of_one = read(one->store);
+    absl::StatusOr<std::vector<StoredEvidence>> of_one = read(one->council().store);
     if (!of_one.ok()) return of_one;
     std::ranges::move(*of_one, std::back_inserter(list));
   }

@@ -52,17 +52,22 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::FindOrAddRetired(const Roster& roster) 
 absl::Status Seats::Import(const Roster& roster, std::vector<CheckedBundle> proofs) {
   for (const CheckedBundle& proof : proofs) {
     Require(proof.roster.cluster_id() == roster.cluster_id(), "a proof of another roster");
+    Require(!proof.query.local, "a local proof among the council's");
   }
   std::unique_lock changing(changing_);
   const absl::StatusOr<AdoptedPtr> found = FindOrAddRetired(roster);
   if (!found.ok()) return found.status();
-  Adopted& adopted = **found;
-  if (adopted.seat) {
+  return ImportInto(ShelfPtr(*found, &(*found)->council()), std::move(proofs), std::move(changing));
+}
+
+absl::Status Seats::ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle> proofs,
+                               std::unique_lock<std::mutex> changing) {
+  if (!shelf->kept) {
     changing.unlock();
-    return ImportThrough(adopted.seat->council(), std::move(proofs));
+    return ImportThrough(*shelf->driver, std::move(proofs));
   }
 
-  absl::StatusOr<Archive> archive = Archive::Open(adopted.store);
+  absl::StatusOr<Archive> archive = Archive::Open(shelf->store);
   if (!archive.ok()) return archive.status();
   Now now = Driver::Clock();
   now.confirmed_unix_ms = confirmed_unix_ms_;
@@ -73,9 +78,9 @@ absl::Status Seats::Import(const Roster& roster, std::vector<CheckedBundle> proo
     if (archive->IsNewest(proof.round))
       writes.Put(std::string(keys::kLastRound), proof.round.Hex());
   }
-  archive->Retain(RetentionOf(environment_.config, roster), now.ForDeletions(), &writes);
-  absl::Status status = adopted.store.WriteSynced(writes);
-  if (status.ok()) adopted.kept_rounds = archive->size();
+  archive->Retain(RetentionOf(environment_.config, shelf->roster), now.ForDeletions(), &writes);
+  absl::Status status = shelf->store.WriteSynced(writes);
+  if (status.ok()) shelf->kept_rounds = archive->size();
   return status;
 }
 
@@ -96,10 +101,11 @@ absl::StatusOr<uint64_t> Seats::ApplyRetention() {
         "too few peers have confirmed the time; repeat the command when they are connected");
   }
   uint64_t unexpired = 0;
-  for (const AdoptedPtr& one : all()) {
-    const Roster& roster = one->record.roster;
+  for (const ShelfPtr& one : shelves()) {
+    const Roster& roster = one->roster;
     // Each import ends with the retention.
-    if (absl::Status status = Import(roster, {}); !status.ok()) return status;
+    const absl::Status status = ImportInto(one, {}, std::unique_lock(changing_));
+    if (!status.ok()) return status;
     const absl::StatusOr<Archive> archive = Archive::Open(one->store);
     if (!archive.ok()) return archive.status();
     unexpired +=

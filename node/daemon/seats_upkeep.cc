@@ -37,15 +37,15 @@ void Seats::Maintain() {
   Now now = Driver::Clock();
   now.confirmed_unix_ms = confirmed_unix_ms_;
   for (const AdoptedPtr& one : served()) {
-    one->seat->council().ConfirmTime(confirmed_unix_ms_);
+    for (const Shelf& shelf : one->shelves) shelf.driver->ConfirmTime(confirmed_unix_ms_);
     if (one->record.state != SeatRecord::State::kClosing) continue;
     // Until then, another node can have an open round for this roster.
     const auto lifetime =
         static_cast<int64_t>(one->record.roster.parameters().longest_lifetime_ms);
     // Such a round then needs both phases, whose deadlines its query can extend.
-    const std::shared_ptr<const Snapshot> seat = one->seat->council().snapshot();
-    const int64_t end = one->record.since_unix_ms + lifetime + seat->status.awaited_phases_ms;
-    if ((seat->open.empty() ? now.unix_ms : now.ForDeletions()) < end) continue;
+    const NodeStatus seat = one->seat->Status();
+    const int64_t end = one->record.since_unix_ms + lifetime + seat.awaited_phases_ms;
+    if ((seat.rounds_open == 0 ? now.unix_ms : now.ForDeletions()) < end) continue;
     if (absl::Status ended = End(one, "this node has retired the round's roster"); !ended.ok()) {
       environment_.logger->warn("cannot retire {}: {}", Named(one->record.roster),
                                 std::string(ended.message()));
@@ -53,23 +53,23 @@ void Seats::Maintain() {
   }
   if (now.monotonic_ms < next_retain_ms_ || confirmed_unix_ms_ == 0) return;
   next_retain_ms_ = now.monotonic_ms + kRetainEveryMs;
-  for (const AdoptedPtr& one : all()) {
-    if (!one->record.live()) RetainKept(*one, now.ForDeletions());
+  for (const ShelfPtr& one : shelves()) {
+    if (one->kept) RetainKept(*one, now.ForDeletions());
   }
 }
 
 // Served rosters delete their old rounds themselves.
-void Seats::RetainKept(Adopted& kept, int64_t now_unix_ms) {
+void Seats::RetainKept(Shelf& kept, int64_t now_unix_ms) {
   WriteBatch writes;
   absl::StatusOr<Archive> archive = Archive::Open(kept.store);
   absl::Status status = archive.status();
   if (archive.ok()) {
-    archive->Retain(RetentionOf(environment_.config, kept.record.roster), now_unix_ms, &writes);
+    archive->Retain(RetentionOf(environment_.config, kept.roster), now_unix_ms, &writes);
     if (!writes.empty()) status = environment_.store.WriteSynced(kept.store.InWhole(writes));
     if (status.ok()) kept.kept_rounds = archive->size();
   }
   if (!status.ok()) {
-    environment_.logger->warn("cannot delete old rounds of {}: {}", Named(kept.record.roster),
+    environment_.logger->warn("cannot delete old rounds of {}: {}", Named(kept.roster),
                               std::string(status.message()));
   }
 }
@@ -89,7 +89,7 @@ void Seats::OnHalt(const Seat* found_by, const std::string& reason) {
 // Repeats a halt that did not reach all seats before the node stopped.
 void Seats::SpreadHalts() {
   for (const AdoptedPtr& one : served()) {
-    const absl::StatusOr<std::string> halted = one->store.Get(keys::kHalted);
+    const absl::StatusOr<std::string> halted = one->council().store.Get(keys::kHalted);
     if (halted.ok()) OnHalt(one->seat.get(), *halted);
   }
 }

@@ -71,7 +71,7 @@ struct ModelCall {
   TextSoFar on_text{};
   bool solo = false, firm = false;  // as in AnswerRequest, but only with `on_text`
   // As in CallSchedule:
-  bool background = false;
+  bool background = false, local = false;
   std::string sponsor{};
   std::shared_ptr<spending::Meter> meter{};
 };

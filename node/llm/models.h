@@ -29,6 +29,7 @@ struct CallSchedule {
   bool background = false;  // a row of a table, for which no person waits
   std::string sponsor{};    // sponsors take turns at a model
   std::shared_ptr<spending::Meter> meter{};  // null: the requests are not counted
+  bool local = false;  // peers must not read the call's errors, which can quote its text
 };
 
 struct AnswerRequest {
@@ -79,6 +80,7 @@ struct Judgement {
 struct ModelErrors {
   std::string answer{}, judge{};
   AbstainCause answer_cause = AbstainCause::kOther, judge_cause = AbstainCause::kOther;
+  bool answer_is_local = false, judge_is_local = false;  // as in CallSchedule
   friend bool operator==(const ModelErrors&, const ModelErrors&) = default;
 };
 

@@ -8,6 +8,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "node/core/candidates.h"
+#include "node/core/check.h"
 #include "node/proof/bundle.h"
 #include "node/proof/delivery.h"
 #include "node/proof/other_roster.h"
@@ -155,6 +156,7 @@ absl::Status CheckAttachedReply(const std::string& bytes, CheckedReceipt& out) {
 }  // namespace
 
 Receipt MakeReceipt(const CheckedBundle& bundle) {
+  Require(!bundle.query.local, "a local round has no receipt");
   const size_t count = std::min<size_t>(bundle.decisions.size(), bundle.roster.f() + 1);
   ByteWriter out;
   out.Raw(kReceiptMark);

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "node/codec/peer_codec.h"
 #include "node/codec/verifier.h"
 #include "node/core/candidates.h"
 #include "node/core/conclusion.h"
@@ -187,8 +188,11 @@ class BundleChecker {
     const std::optional<Verdict> verdict = Verdict::Decode(out_.decisions.front()->verdict);
     if (!verdict) return Failed(kCheck, "the verdict does not decode");
     out_.verdict = *verdict;
-    Passed(kCheck, absl::StrCat(authors.Size(), " of ", out_.roster.n(),
-                                " nodes signed this verdict, ", needed, " needed"));
+    const std::optional<NodeIndex>& only = out_.roster.only_voter();
+    Passed(kCheck, only ? absl::StrCat("a local round: only ", out_.roster.node(*only).name,
+                                       " signed this verdict")
+                        : absl::StrCat(authors.Size(), " of ", out_.roster.n(),
+                                       " nodes signed this verdict, ", needed, " needed"));
     return absl::OkStatus();
   }
 
@@ -294,30 +298,65 @@ class BundleChecker {
   AgreedSets sets_;
 };
 
+// The twin that has signed the bundle, if its query is local.
+std::optional<Roster> TwinOf(const Roster& roster, const Bundle& bundle) {
+  if (bundle.query->body.size() > roster.max_query_bytes()) return std::nullopt;
+  const std::optional<Query> query = DecodeQuery(bundle.query->body);
+  if (!query || !query->local) return std::nullopt;
+  return VotingRosterOf(roster, *query);
+}
+
 }  // namespace
+
+class BundleReader {
+ public:
+  std::string_view bytes;
+  const Roster* trusted;
+  const SignatureScheme& scheme;
+  int decisions_needed = 0;
+  bool accepts_local = false;
+
+  absl::StatusOr<CheckedBundle> Verify() const {
+    const absl::StatusOr<Bundle> bundle = DecodeBundle(bytes);
+    if (!bundle.ok()) return Failed("encoding", std::string(bundle.status().message()));
+    const std::optional<Roster> roster = Roster::FromCanonicalBytes(bundle->roster);
+    if (!roster) return Failed("roster", "not the canonical bytes of a roster");
+    if (trusted != nullptr && trusted->cluster_id() != roster->cluster_id()) {
+      return Failed("roster",
+                    OtherRosterOfProof("bundle", roster->cluster_id(), trusted->cluster_id()));
+    }
+    // This order decodes the query of a council's proof only once.
+    absl::StatusOr<CheckedBundle> checked = VerifyUnder(*roster, *bundle);
+    if (checked.ok() || !accepts_local) return checked;
+    const std::optional<Roster> twin = TwinOf(*roster, *bundle);
+    return twin ? VerifyUnder(*twin, *bundle) : checked;
+  }
+
+ private:
+  absl::StatusOr<CheckedBundle> VerifyUnder(const Roster& roster, const Bundle& bundle) const {
+    CheckedBundle checked(roster);
+    checked.authenticated = trusted != nullptr;
+    checked.bytes = std::string(bytes);
+    checked.checks.push_back({"encoding", absl::StrCat(bytes.size(), " bytes, canonical, SHA-256 ",
+                                                       Sha256(bytes).Hex())});
+    checked.checks.push_back(
+        {"roster", absl::StrCat(roster.n(), " nodes, cluster ", roster.cluster_id().Hex(),
+                                checked.authenticated ? ", trusted" : ", not authenticated")});
+    BundleChecker checker(bundle, checked, scheme);
+    if (absl::Status status = checker.Run(decisions_needed); !status.ok()) return status;
+    return checked;
+  }
+};
 
 absl::StatusOr<CheckedBundle> VerifyBundle(std::string_view bytes, const Roster* trusted,
                                            int decisions_needed, const SignatureScheme& scheme) {
-  const absl::StatusOr<Bundle> bundle = DecodeBundle(bytes);
-  if (!bundle.ok()) return Failed("encoding", std::string(bundle.status().message()));
-  std::optional<Roster> roster = Roster::FromCanonicalBytes(bundle->roster);
-  if (!roster) return Failed("roster", "not the canonical bytes of a roster");
-  if (trusted != nullptr && trusted->cluster_id() != roster->cluster_id()) {
-    return Failed("roster",
-                  OtherRosterOfProof("bundle", roster->cluster_id(), trusted->cluster_id()));
-  }
-  CheckedBundle checked(*std::move(roster));
-  checked.authenticated = trusted != nullptr;
-  checked.bytes = std::string(bytes);
-  checked.checks.push_back(
-      {"encoding", absl::StrCat(bytes.size(), " bytes, canonical, SHA-256 ", Sha256(bytes).Hex())});
-  checked.checks.push_back(
-      {"roster",
-       absl::StrCat(checked.roster.n(), " nodes, cluster ", checked.roster.cluster_id().Hex(),
-                    checked.authenticated ? ", trusted" : ", not authenticated")});
-  BundleChecker checker(*bundle, checked, scheme);
-  if (absl::Status status = checker.Run(decisions_needed); !status.ok()) return status;
-  return checked;
+  return BundleReader{bytes, trusted, scheme, decisions_needed}.Verify();
+}
+
+absl::StatusOr<CheckedBundle> VerifyBundleOrLocal(std::string_view bytes, const Roster* trusted,
+                                                  const SignatureScheme& scheme) {
+  return BundleReader{.bytes = bytes, .trusted = trusted, .scheme = scheme, .accepts_local = true}
+      .Verify();
 }
 
 }  // namespace decentd

@@ -25,7 +25,7 @@ struct Check {
   std::string detail;
 };
 
-// A bundle that passed all checks. Only VerifyBundle creates it.
+// A bundle that passed all checks. Only the functions below create it.
 class CheckedBundle {
  public:
   Roster roster;               // with the panels of this round
@@ -46,17 +46,21 @@ class CheckedBundle {
  private:
   explicit CheckedBundle(Roster r) : roster(std::move(r)) {}
   friend class EarlyReport;  // prints an open round in this form, and never passes the value on
-  friend absl::StatusOr<CheckedBundle> VerifyBundle(std::string_view, const Roster*, int,
-                                                    const SignatureScheme&);
+  friend class BundleReader;
 };
 
 // Runs the checks encoding, roster, query_signature, proposals, certificates, decisions,
 // answer_set, sheet_set, sheets, verdict and aggregate, in this order. The first failure returns
 // INVALID_ARGUMENT with the message "check: detail". If `trusted` is null, `authenticated` is
 // false. `decisions_needed`: f+1 proves that the result is final, q is the round's certificate. 0
-// means q.
+// means q. Rejects the proof of a local round, so a result proves a decision of the council.
 absl::StatusOr<CheckedBundle> VerifyBundle(std::string_view bytes, const Roster* trusted,
                                            int decisions_needed = 0,
                                            const SignatureScheme& scheme = Ed25519Scheme());
+
+// Also accepts the proof of a local round, which only its member has signed. The result then has
+// `query.local`, and proves nothing about other nodes or about its roster.
+absl::StatusOr<CheckedBundle> VerifyBundleOrLocal(std::string_view bytes, const Roster* trusted,
+                                                  const SignatureScheme& scheme = Ed25519Scheme());
 
 }  // namespace decentd

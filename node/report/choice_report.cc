@@ -26,8 +26,9 @@ std::string ChoiceInWords(const Roster& panels, const Query& query) {
   };
   return Concat("only ", Join(query.members, ", "), "; ",
                 query.candidates.empty() ? faulty(Phase::kAnswer, " worker") + " and " : "",
-                faulty(Phase::kSheet, " judge"),
-                " may be faulty. All nodes vote and store the question");
+                faulty(Phase::kSheet, " judge"), " may be faulty. ",
+                query.local ? "Only its node has signed and stored the round"
+                            : "All nodes vote and store the question");
 }
 
 }  // namespace decentd

@@ -314,7 +314,8 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
                {"tie", OrNull(report.tie)},
                {"contested", OrNull(report.contested)},
                {"certificate", std::ssize(bundle.decisions) >= roster.quorum() &&
-                                   bundle.authenticated}};
+                                   bundle.authenticated && !bundle.query.local},
+               {"local", bundle.query.local}};
   if (detail >= ReportDetail::kMembers) json["signed_by"] = SignersJson(report);
   json.update({{"dissent", DissentJson(report)},
                {"support", SupportJson(report)},

@@ -100,6 +100,10 @@ class FieldWriter {
       Json list = Json::array();
       for (const auto& one : value) list.push_back({{"name", one.name}, {"through", one.through}});
       return list;
+    } else if constexpr (std::is_same_v<T, std::vector<PublicKey>>) {
+      Json list = Json::array();
+      for (const PublicKey& key : value) list.push_back(key.Hex());
+      return list;
     } else {
       return value;
     }
@@ -170,6 +174,10 @@ class FieldReader {
         value.push_back({one.at("name").get<std::string>(),
                          one.at("through").get<std::vector<std::string>>()});
       }
+    } else if constexpr (std::is_same_v<T, std::vector<PublicKey>>) {
+      for (const Json& key : json) {
+        value.push_back(PublicKey::FromHex(key.get<std::string>()).value_or(PublicKey{}));
+      }
     } else {
       value = json.get<T>();
     }
@@ -196,6 +204,7 @@ void Fields(Io& io, RoundSummary& round) {
   io("workers", round.workers);
   io("evaluators", round.evaluators);
   io("waiting_for", round.waiting_for);
+  io("local", round.local);
   io("cancelled", round.cancelled);
   io("queued", round.queued);
   io("disputed", round.disputed);
@@ -261,6 +270,8 @@ void Fields(Io& io, NodeStatus& status) {
   io("version", status.version);
   io("answer_provider", status.answer_provider);
   io("judge_provider", status.judge_provider);
+  io("shared", status.shared);
+  io("own_peers", status.own_peers);
   io("cluster_id", status.cluster_id);
   io("roster_epoch", status.epoch);
   io("n", status.n);

@@ -16,6 +16,14 @@ constexpr auto kRetryWrite = std::chrono::seconds(1);
 constexpr auto kLastingDiskProblem = std::chrono::seconds(3);
 constexpr auto kHealthInterval = std::chrono::milliseconds(900);  // so that each tick sends one
 
+// A server's error can quote the question.
+ModelErrors ForPeers(ModelErrors errors) {
+  constexpr char kHidden[] = "an error in a local round";
+  if (errors.answer_is_local) errors.answer = kHidden;
+  if (errors.judge_is_local) errors.judge = kHidden;
+  return errors;
+}
+
 void LogNewProblems(const NodeStatus& before, const NodeStatus& now, const Driver::Log& log) {
   constexpr std::pair<std::string MemberPace::*, const char*> kProblems[] = {
       {&MemberPace::not_voting_because, " does not vote: "},
@@ -201,7 +209,7 @@ void Driver::PublishSnapshot() {
 // The report is not signed, so it needs no durable write. A healthy node sends none.
 void Driver::SendHealth(Health health) {
   const auto now = SteadyClock::now();
-  health.errors = models_.errors();
+  health.errors = ForPeers(models_.errors());
   const auto latest = snapshot();
   const MemberPace& self = latest->status.members[latest->status.index.value];
   health.over_budget = self.over_budget;

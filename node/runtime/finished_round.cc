@@ -62,6 +62,7 @@ void StoreFinishedRound(CertifiedRound round, const LocalFacts& local, Archive& 
     summary.set_bundle_bytes(record.size());
   }
   archive.AddRecord(round.id, summary, round.query.expiry_unix_ms, std::move(record), &writes);
+  if (round.query.local) return;  // peers read the log
 
   // An audit explains a discarded proof by the time of its leaf, so both have the same time.
   const history::Leaf leaf{.cluster_id = round.cluster_id,

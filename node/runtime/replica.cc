@@ -81,7 +81,7 @@ Output Replica::Process(std::vector<Input> inputs, Now now) {
   }
   had_quorum_ = reachability_.HasQuorum(now.monotonic_ms);
   const int connected = reachability_.Connected(now.monotonic_ms).Size();
-  if (connected >= roster_.n() - roster_.f()) linking_until_ms_ = 0;
+  if (connected >= roster_.needed_voters()) linking_until_ms_ = 0;
   if (connected == roster_.n()) members_linking_until_ms_ = 0;
   return Finish();
 }

@@ -145,6 +145,7 @@ void Replica::Close(OpenRounds::iterator it, CertifiedRound round, int64_t finis
 
 // All seats share one log, so the Historian gives the leaf its index later.
 void Replica::QueueLeaf(const OpenRound& open, std::string verdict) {
+  if (roster_.only_voter()) return;  // peers read the log
   const history::Leaf leaf{.cluster_id = roster_.cluster_id(),
                            .round = open.round.id(),
                            .unix_ms = now_.unix_ms,

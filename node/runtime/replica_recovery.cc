@@ -191,7 +191,7 @@ void Replica::AfterReplay() {
   for (auto& [id, open] : rounds_) {
     exchange_.Add(open.round, now_.monotonic_ms);
     if (open.round.has_votes()) open.flush_by_ms = now_.monotonic_ms;
-    if (roster_.n() > 1 && !open.unsent) open.held_until_ms = now_.monotonic_ms + kMaxHearingMs;
+    if (roster_.voters() > 1 && !open.unsent) open.held_until_ms = now_.monotonic_ms + kMaxHearingMs;
     Effects effects;
     effects.start_answer = open.round.NeedsAnswer();
     effects.start_sheet = open.round.NeedsSheet();
@@ -212,7 +212,7 @@ void Replica::OnListed(OpenRound& open, NodeIndex peer) {
   const int64_t now_ms = now_.monotonic_ms;
   if (open.held_until_ms <= now_ms) return;
   open.listed_by.Add(peer);
-  const bool by_quorum = open.listed_by.Size() + 1 >= roster_.n() - roster_.f();
+  const bool by_quorum = open.listed_by.Size() + 1 >= roster_.needed_voters();
   const bool by_all_links = (reachability_.linked() - open.listed_by).Empty();
   if (by_quorum || (by_all_links && reachability_.HasQuorum(now_ms))) open.held_until_ms = now_ms;
 }

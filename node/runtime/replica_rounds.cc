@@ -62,7 +62,8 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
   for (const Event& event : joined.events) {
     if (const auto* s = std::get_if<event::SponsorReceived>(&event)) AddSponsor(open, s->sponsor.author());
   }
-  open.unsent = sponsor && roster_.n() > 1 && reachability_.linked().Empty() && joined.events.empty();
+  open.unsent =
+      sponsor && roster_.voters() > 1 && reachability_.linked().Empty() && joined.events.empty();
   if (open.unsent) open.record.set_unsent(true);
   const bool cancelled = std::ranges::any_of(joined.events, [&](const Event& event) {
     const auto* held = std::get_if<event::CancellationReceived>(&event);
@@ -204,7 +205,7 @@ CallSchedule Replica::ScheduleOf(const OpenRound& open, Phase phase) const {
   return {open.started_unix_ms,
           std::chrono::milliseconds(uint64_t{open.round.set(phase).hard_ms()} * 9 / 10),
           IsTableRow(*open.round.query()), funder_.SponsorName(open.funding),
-          open.funding.reservation};
+          open.funding.reservation, open.round.query()->local};
 }
 
 JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,

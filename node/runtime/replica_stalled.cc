@@ -22,7 +22,7 @@ constexpr int64_t kLastingObstacleMs = 3'000;  // a link that breaks is back soo
 }  // namespace
 
 bool Replica::HasBegun(const Round& round) const {
-  return std::ssize(round.votes()) >= roster_.n() - roster_.f();
+  return std::ssize(round.votes()) >= roster_.needed_voters();
 }
 
 void Replica::InspectRounds() {
@@ -82,7 +82,7 @@ uint32_t Replica::OwnRounds() const {
 }
 
 std::string Replica::WhyNoQuorum(Now now) const {
-  if (now.monotonic_ms < linking_until_ms_) return "";
+  if (now.monotonic_ms < linking_until_ms_ || roster_.only_voter()) return "";
   const NodeSet voting = Present(now), connected = reachability_.Connected(now.monotonic_ms);
   std::vector<std::string> missing;
   for (NodeIndex node{0}; node.value < roster_.nodes().size(); ++node.value) {
@@ -90,7 +90,7 @@ std::string Replica::WhyNoQuorum(Now now) const {
   }
   if (std::ssize(missing) <= roster_.f()) return "";
   return Concat("no quorum: ", roster_.n() - std::ssize(missing), " of ", roster_.n(),
-                " nodes reachable, ", roster_.n() - roster_.f(),
+                " nodes reachable, ", roster_.needed_voters(),
                 " needed (missing: ", decentd::Join(missing, ", "), ")");
 }
 

@@ -153,6 +153,7 @@ std::optional<RoundSummary> Replica::OpenSummary(const RoundId& id, Now now) con
   summary.id = id;
   summary.cluster_id = roster_.cluster_id();
   summary.epoch = roster_.epoch();
+  summary.local = roster_.only_voter().has_value();
   summary.state = RoundSummary::State::kRunning;
   summary.started_unix_ms = it->second.started_unix_ms;
   summary.question = QuestionForLists(*round.query());
@@ -185,7 +186,7 @@ std::optional<RoundSummary> Replica::OpenSummary(const RoundId& id, Now now) con
                           ", because the other judges disagree";
   }
   const int reachable = Present(now).Size();
-  const int needed = roster_.n() - roster_.f();
+  const int needed = roster_.needed_voters();
   if (reachable < needed) {
     summary.waiting_for = "no quorum: " + std::to_string(reachable) + " of " +
                           std::to_string(roster_.n()) + " nodes reachable, " +

@@ -9,6 +9,7 @@
 #include "crypto/keyfile.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
+#include "node/core/candidates.h"
 #include "tools/cluster/background_process.h"
 #include "tools/cluster/loopback.h"
 
@@ -27,20 +28,25 @@ absl::Status MakeFolder(const std::filesystem::path& path) {
       "cannot create ", path.string(), ": ", error ? error.message() : "it already exists"));
 }
 
-// Creates a node's folder with its key and node.yaml, and completes its entry in the roster.
-absl::Status MakeNode(const std::filesystem::path& folder, const LocalNode& node, int peer_port,
-                      int http_port, RosterNode* entry) {
+// Creates a node's folder with its key, and completes its entry in the roster.
+absl::Status MakeNode(const std::filesystem::path& folder, int peer_port, RosterNode& entry) {
   const auto identity = NewEd25519Signer();
-  *entry = node.entry;
-  entry->key = identity->public_key();
-  entry->addresses = {Loopback(peer_port)};
-  Json settings = LocalNodeSettings(entry->name, peer_port, http_port);
+  entry.key = identity->public_key();
+  entry.addresses = {Loopback(peer_port)};
+  const absl::Status status = MakeFolder(folder);
+  return status.ok() ? CreateKeyFile((folder / "identity.key").string(), *identity, "") : status;
+}
+
+absl::Status WriteSettings(const std::filesystem::path& folder, const LocalNode& node, int peer_port,
+                           int http_port, const Roster& roster) {
+  Json settings = LocalNodeSettings(node.entry.name, peer_port, http_port);
   settings.update(node.settings);
-  absl::Status status = MakeFolder(folder);
-  if (status.ok()) status = CreateKeyFile((folder / "identity.key").string(), *identity, "");
+  // Otherwise the rounds would be local. Benchmarks also run releases that reject the setting.
+  if (OnlyMember(roster, {})) {
+    for (const RosterNode& own : roster.nodes()) settings["peers"]["own"].push_back(own.key.Hex());
+  }
   // JSON is YAML with simple rules for quoting.
-  if (status.ok()) status = CreateFile((folder / "node.yaml").string(), settings.dump(2) + "\n");
-  return status;
+  return CreateFile((folder / "node.yaml").string(), settings.dump(2) + "\n");
 }
 
 }  // namespace
@@ -64,8 +70,8 @@ absl::StatusOr<LocalCouncil> LocalCouncil::Start(const std::string& directory,
   if (absl::Status status = MakeFolder(root); !status.ok()) return status;
   std::vector<RosterNode> entries(nodes.size());
   for (size_t i = 0; i < nodes.size(); ++i) {
-    absl::Status status = MakeNode(root / nodes[i].entry.name, nodes[i], (*ports)[2 * i].number(),
-                                   (*ports)[2 * i + 1].number(), &entries[i]);
+    entries[i] = nodes[i].entry;
+    absl::Status status = MakeNode(root / entries[i].name, (*ports)[2 * i].number(), entries[i]);
     if (!status.ok()) return status;
   }
   if (const std::string problem = Roster::Problem(entries, parameters); !problem.empty()) {
@@ -77,6 +83,9 @@ absl::StatusOr<LocalCouncil> LocalCouncil::Start(const std::string& directory,
   if (!status.ok()) return status;
   for (size_t i = 0; i < nodes.size(); ++i) {
     const std::filesystem::path folder = root / nodes[i].entry.name;
+    status = WriteSettings(folder, nodes[i], council.ports_[2 * i].number(),
+                           council.ports_[2 * i + 1].number(), council.roster());
+    if (!status.ok()) return status;
     council.logs_.push_back((folder / "daemon.log").string());
     auto daemon = DaemonProcess::Start(nodes[i].program, (folder / "node.yaml").string(),
                                        council.logs_.back(), nodes[i].arguments);

@@ -21,7 +21,7 @@ import { verifyBundle } from './proof/verify.js';
 import { questionSection } from './question.js';
 import { dissenters, isSoloRound, judgesOf, namesOf, panelsOf, rankedAnswers, standingIn, withMissing } from './report.js';
 import { rulesTable } from './rules_table.js';
-import { bundleProof, verifyPanel } from './verify_panel.js';
+import { ONE_SIGNER, bundleProof, verifyPanel } from './verify_panel.js';
 
 /** `markdown`: as for firstAnswer. `actions`: elements below the answer. */
 export function bundleView(bytes, read, { markdown = null, actions = null } = {}) {
@@ -54,7 +54,7 @@ export function bundleView(bytes, read, { markdown = null, actions = null } = {}
 // Resolves to the board, after the signatures are checked. A browser that cannot check them gets the summary.
 async function verifiedBoard(bytes, report, markdown) {
   try {
-    await verifyBundle(bytes);
+    await verifyBundle(bytes, { acceptsLocal: true });
     // The answers have all reasons.
     const others = report.summary.other_results.map((one) => ({ ...one, remark: null }));
     const shown = { ...report, summary: { ...report.summary, remark: null, other_results: others } };
@@ -88,7 +88,7 @@ function unverified(state) {
 }
 
 function verified(state, report) {
-  fill(state,
+  fill(state, report.query.local ? notice('warn', h('p', {}, ONE_SIGNER)) :
     notice(report.authenticated ? 'ok' : 'warn',
       h('p', {},
         report.authenticated

@@ -18,6 +18,7 @@ export function certificate(report) {
     ],
   }));
   return [
+    report.query.local ? h('p', {}, 'This round is local: only its member has signed and stored it.') :
     h('p', {}, `${plural(decisions.length, 'node')} of ${roster.n} signed this verdict; `,
       `a proof needs ${roster.quorum}. A signer confirms the count, also if it has not answered.`),
     plainTable('Signers of the decision',

@@ -108,16 +108,17 @@ export const withoutJudges = () => h('span', { 'data-judged': 'false' },
   ', without judges: enough members gave the same result.');
 
 /** Facts about judges that share a model, and about witnesses. */
-export const panelFacts = ({ independent_judges: independent, judge_models: models, witnesses, members, tolerated }) => [
-  members?.length > 0 && choiceFact(members.map(({ name }) => name), tolerated, members.map(({ model }) => model)),
+export const panelFacts = ({ independent_judges: independent, judge_models: models, witnesses, members, tolerated, local }) => [
+  members?.length > 0 && choiceFact(members.map(({ name }) => name), tolerated, members.map(({ model }) => model), local),
   independent === false && ['Judges', h('span', { 'data-judge-models': models },
     `Not independent: they name only ${plural(models, 'model')}, so they can make the same mistake.`)],
   witnesses?.length > 0 && ['Witnesses', [words(witnesses.join(', ')), ' (voting without a model)']],
 ].filter(Boolean);
 
 /** The members that the client chose, and the numbers of faulty workers and judges that they tolerate. */
-export const choiceFact = (names, { workers, judges }, models = []) => ['Chosen members',
+export const choiceFact = (names, { workers, judges }, models = [], local = false) => ['Chosen members',
   h('span', { 'data-chosen': names.join(','), 'data-tolerated': `${workers},${judges}` },
     names.map((name, i) => [i > 0 && ', ', member(models[i], name)]),
     `. This choice tolerates ${plural(workers, 'faulty answering member')} and `,
-    `${plural(judges, 'faulty judge')}. Only their providers received the question, but all nodes store it.`)];
+    `${plural(judges, 'faulty judge')}. `,
+    local ? 'Only its node has signed and stored the round.' : 'Only their providers received the question, but all nodes store it.')];

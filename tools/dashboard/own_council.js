@@ -38,8 +38,9 @@ export function trustCouncil({ clusterId, roster: { epoch, quorum, nodes } }) {
   dispatchEvent(new Event(CHANGED));
 }
 
-// The trusted rosters of which a quorum has signed a part of this proof.
-function vouchers({ roster, answers, sheets, decisions }) {
+// The trusted rosters of which a quorum has signed a part of this proof. A local proof has one signer.
+function vouchers({ roster, query, answers, sheets, decisions }) {
+  if (query.local) return [];
   const signers = new Set([...answers, ...sheets, ...decisions].map(({ author }) => roster.nodes[author]?.key));
   return trustedRosters().filter(({ keys, quorum }) => keys.filter((key) => signers.has(key)).length >= quorum);
 }
@@ -49,6 +50,7 @@ function vouchers({ roster, answers, sheets, decisions }) {
  * because it can contain a key that was removed for a reason.
  */
 export function learnFrom(report) {
+  if (report.query.local) return;
   const isNew = trustedClusters().includes(report.clusterId) ? !knownRosters()[report.clusterId]
     : vouchers(report).some(({ epoch }) => epoch < report.roster.epoch);
   if (isNew) trustCouncil(report);
@@ -58,6 +60,7 @@ export function learnFrom(report) {
 export function relationTo(report) {
   const trusted = trustedClusters();
   if (trusted.length === 0) return 'unknown';
+  if (report.query.local) return 'part';
   if (trusted.includes(report.clusterId) || vouchers(report).length > 0) return 'own';
   const isPart = trustedRosters().some(({ keys }) => report.roster.nodes.every(({ key }) => keys.includes(key)));
   return isPart ? 'part' : 'foreign';

@@ -112,6 +112,7 @@ export function panelsOf({ sheets, roster, query, panels }) {
     members: query.members.map((name) =>
       ({ name, model: roster.nodes.find((node) => node.name === name).modelFamily })),
     tolerated: { workers: panels.answers.faulty, judges: panels.sheets.faulty },
+    local: Boolean(query.local),
     independent_judges: models < named.length ? false : null,
     witnesses: roster.nodes.filter((node) => !node.worker && !node.evaluator).map(({ name }) => name),
   };

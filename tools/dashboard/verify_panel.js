@@ -22,9 +22,11 @@ const CHECKS = {
   parent: 'the second pass quotes the first round exactly',
 };
 
+export const ONE_SIGNER = 'The proof is valid, but it is no decision of the council: only one node has signed and stored this round.';
+
 /** `report`: from readBundle(). */
 export const bundleProof = (bytes, { clusterId }) =>
-  ({ clusterId, checks: CHECKS, verify: (options) => verifyBundle(bytes, options) });
+  ({ clusterId, checks: CHECKS, verify: (options) => verifyBundle(bytes, { ...options, acceptsLocal: true }) });
 
 /**
  * `proof`: a bundle or a receipt, in the form above. Each verification calls on.start(), then
@@ -47,8 +49,9 @@ export function verifyPanel(proof, on) {
         onProgress: (counts) => showProgress(progress, stage, counts),
       });
       fill(result, passed(done, proof.checks));
-      announce(done.authenticated ? 'The proof is valid for a council that you trust.'
-                                  : 'The proof is valid, but not authenticated.');
+      announce(done.query?.local ? ONE_SIGNER
+        : done.authenticated ? 'The proof is valid for a council that you trust.'
+        : 'The proof is valid, but not authenticated.');
       on.passed(done);
     } catch (error) {
       fill(result, failed(error, proof.checks));
@@ -88,7 +91,8 @@ function checkLine(checks, sign, kind, name, detail) {
 
 function passed(report, checks) {
   return [
-    report.authenticated
+    report.query?.local ? notice('warn', h('p', { 'data-local': '' }, ONE_SIGNER))
+      : report.authenticated
       ? notice('ok',
           h('p', {}, h('strong', {}, '✓ Verified'),
             ': enough nodes of a council that you trust made this decision.'))

@@ -13,6 +13,7 @@
 #include "node/api/ask/earlier_answers.h"
 #include "node/api/ask/pdf_conversions.h"
 #include "node/api/ask/round_owners.h"
+#include "node/asking/own_nodes.h"
 #include "node/council/council.h"
 #include "node/council/drafts.h"
 #include "node/api/ask/proofs.h"
@@ -50,6 +51,7 @@ struct ApiAccess {
   std::shared_ptr<RoundOwners> owners{};  // only clients with an API key use it
   std::function<std::vector<RoundId>(std::string_view)> rounds_with_prefix{};  // as in ApiNode
   MemberList members_at_upgrade{};                                             // the same
+  OwnNodes own_nodes{};
   std::shared_ptr<EarlierAnswers> answers = std::make_shared<EarlierAnswers>();
   // The delivered round, by the id of a stream that began before this round was known.
   std::shared_ptr<RoundCache<RoundId>> aliases = std::make_shared<RoundCache<RoundId>>();

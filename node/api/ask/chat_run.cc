@@ -151,6 +151,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     }
     utc_offset_ = std::get<UtcOffset>(offset);
     ChatRequest& request = std::get<ChatRequest>(read);
+    if (request.with_receipt && access_.own_nodes.NeedsLocal(roster, request)) {
+      return OnExchange([this] { Fail(NoReceiptError()); });
+    }
     if (const SharedProof approved = ApprovedRound(access_, client_, request)) {
       return OnExchange([this, approved, request = std::move(request)]() mutable {
         request_ = std::move(request);
@@ -414,7 +417,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     Json extras = Json::object();
     if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
     if (request_.with_report && !warnings_.empty()) extras["decent"]["warnings"] = warnings_;
-    if (request_.with_receipt) extras["receipt"] = ReceiptJson(*result.proof);
+    // The roster or the key's limit can have changed since the request was read.
+    const bool has_receipt = request_.with_receipt && !result.proof->query.local;
+    if (has_receipt) extras["receipt"] = ReceiptJson(*result.proof);
     return extras;
   }
 

@@ -51,7 +51,7 @@ absl::StatusOr<Proofs::Bundle> Proofs::Read(const RoundId& round, const Signatur
   if (!summary.ok()) return summary.status();
   const absl::StatusOr<std::string> bytes = council_.GetBundle(round);
   if (!bytes.ok()) return bytes.status();
-  absl::StatusOr<CheckedBundle> bundle = VerifyBundle(*bytes, nullptr, /*decisions_needed=*/0, scheme);
+  absl::StatusOr<CheckedBundle> bundle = VerifyBundleOrLocal(*bytes, nullptr, scheme);
   if (!bundle.ok()) {
     return absl::DataLossError(
         absl::StrCat("the round's proof does not hold: ", std::string(bundle.status().message())));

@@ -49,6 +49,7 @@ struct Sending {
 };
 
 ApiError QueryError(const absl::Status& status) {
+  if (absl::IsPermissionDenied(status)) return OwnNodeError(status);
   if (LacksPictureReaders(status)) {  // as after a round in which too few members saw the picture
     return {.message = std::string(status.message()),
             .param = "messages",
@@ -172,7 +173,8 @@ std::nullopt_t Reject(const Submitted& done, const ApiError& error) {
 // that waits can ask again.
 absl::Status CheckPresence(const ApiAccess& access, const Query& query, const RoundId& round,
                            bool waits) {
-  if (query.members.empty() || access.council.GetRound(round).ok()) return absl::OkStatus();
+  if (query.members.empty() || query.local) return absl::OkStatus();
+  if (access.council.GetRound(round).ok()) return absl::OkStatus();
   const NodeStatus status = access.council.Status();
   if (status.linking && !waits) return absl::OkStatus();
   const Roster roster = access.roster();
@@ -306,7 +308,8 @@ absl::Status AllowChoice(const ApiAccess& access, const Roster& roster, const Pu
 absl::Status AllowSigned(const ApiAccess& access, const Roster& roster, const PublicKey& client,
                          const Verified<Query>& query) {
   if (const std::optional<MemberList> limit = access.limits->LimitsOf(client).members) {
-    if (!CheckWith(Verifier(roster, Ed25519Scheme(), 0))(*query.envelope()).ok()) {
+    const Roster voting = VotingRosterOf(roster, *query);
+    if (!CheckWith(Verifier(voting, Ed25519Scheme(), 0))(*query.envelope()).ok()) {
       return OutsideLimitError("the query is signed for another roster than the present one", *limit);
     }
     if (absl::Status within = CheckWithinLimit(roster, *limit, *query); !within.ok()) return within;
@@ -399,13 +402,28 @@ std::variant<UtcOffset, ApiError> UtcOffsetOf(const HttpRequest& request) {
   return offset;
 }
 
+ApiError OwnNodeError(const absl::Status& status) {
+  return {.status = 403,
+          .message = MessageOf(status),
+          .param = "members",
+          .code = "member_not_permitted"};
+}
+
+ApiError NoReceiptError() {
+  return {.message = "a question to only this node's model has no receipt, because no other node "
+                     "signs its answer; verify the round's proof instead",
+          .param = "receipt",
+          .code = "local_round"};
+}
+
 std::string WhyRoundWouldWait(const ApiAccess& access, const Query& query) {
+  const Roster roster = access.roster();
+  if (query.local || access.own_nodes.NeedsLocal(roster, query)) return "";
   const NodeStatus status = access.council.Status();
   // CheckPresence has the rule for chosen members.
   if (!status.no_quorum.empty() || status.linking || !status.voting || !query.members.empty()) {
     return status.no_quorum;
   }
-  const Roster roster = access.roster();
   if (!query.candidates.empty()) return StoppedRoles(status, roster.WithoutWorkers());
   return StoppedRoles(status, roster, /*needs_judges=*/!query.judges_optional || query.judge_harm);
 }
@@ -485,6 +503,7 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   }
   if (allowed.ok()) allowed = AllowChoice(access, roster, client, query);
   if (!allowed.ok()) return Reject(done, ChoiceError(allowed));
+  query.local = access.own_nodes.NeedsLocal(roster, query);
   if (step.limits.any() || HasBudget(limits)) {
     const Roster asked = roster.Chosen(query.asked());
     const std::vector<CostEstimate> estimates = access.costs->Estimate(

@@ -21,6 +21,8 @@ namespace decentd {
 bool WantsDrafts(const HttpRequest& request);
 
 ApiError ErrorOfObstacle(const Obstacle& obstacle);
+ApiError OwnNodeError(const absl::Status& status);  // for an error of OwnNodes::Check
+ApiError NoReceiptError();                          // for a local round
 
 // The value of `utc_offset_minutes` in the request's address.
 std::variant<UtcOffset, ApiError> UtcOffsetOf(const HttpRequest& request);

@@ -139,7 +139,8 @@ struct HttpApi::Impl {
                node.drafts,
                node.owners,
                node.rounds_with_prefix,
-               node.members_at_upgrade} {}
+               node.members_at_upgrade,
+               node.own_nodes} {}
   ~Impl() {
     server.reset();
     workers.Stop();  // before the objects that tasks use
@@ -189,6 +190,15 @@ struct HttpApi::Impl {
     const absl::StatusOr<members::Table> table = node.members_table(since);
     if (!table.ok()) return table.status();
     return Dump(table->ToJson(node.roster())) + "\n";
+  }
+
+  // Empty without a valid challenge.
+  std::string SignedChallenge(const HttpRequest& request) const {
+    for (const auto& [name, value] : QueryParameters(request.query)) {
+      const auto challenge = name == "challenge" ? Digest::FromHex(value) : std::nullopt;
+      if (challenge && node.identity != nullptr) return SignChallenge(*node.identity, *challenge);
+    }
+    return "";
   }
 
   std::vector<Route> MakeRoutes() {
@@ -248,7 +258,8 @@ struct HttpApi::Impl {
            ClientLimits limits = access.limits->LimitsOf(call.client);
            const ToolPolicy of_node = access.tool_policy.Get();
            for (const auto& tool : of_node.guard) limits.tool_policy.guard.push_back(tool);
-           return NodesReply(StatusFor(access, call.client), node.peers(), node.roster(), limits);
+           return NodesReply(StatusFor(access, call.client), node.peers(), node.roster(), limits,
+                             SignedChallenge(call.exchange->request()));
          })},
         {"GET", "/v1/peers", kClient, kQuick,
          reply([this](const Call&) { return PeersReply(node.peers()); })},

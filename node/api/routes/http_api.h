@@ -15,6 +15,7 @@
 #include "node/api/http_options.h"
 #include "node/api/waiting_clients.h"
 #include "node/asking/choice.h"
+#include "node/asking/own_nodes.h"
 #include "node/core/roster.h"
 #include "node/council/council.h"
 #include "node/council/drafts.h"
@@ -59,6 +60,8 @@ struct ApiNode {
   std::shared_ptr<WaitingClients> waiting = std::make_shared<WaitingClients>();
   CostEstimator::PricesOf prices_before_bills = [](const RosterNode&, Phase) { return std::nullopt; };
   MemberList members_at_upgrade{};  // as in RequestContext
+  OwnNodes own_nodes{};
+  const Signer* identity = nullptr;  // signs challenges
 };
 
 // Thread-safe. Runs on threads of its own.

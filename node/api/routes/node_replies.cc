@@ -77,7 +77,8 @@ HttpReply ReadyReply(const NodeStatus& status, bool tell, const Roster* roster) 
 }
 
 HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peers,
-                     const Roster& roster, const ClientLimits& of_caller) {
+                     const Roster& roster, const ClientLimits& of_caller,
+                     const std::string& signed_challenge) {
   std::map<NodeIndex, const PeerInfo*> links;
   for (const PeerInfo& peer : peers) {
     if (peer.epoch == roster.epoch()) links[peer.index] = &peer;
@@ -94,6 +95,7 @@ HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peer
   for (const auto& [name, model] : of_caller.members.value_or(MemberList())) {
     json["key_members"].push_back({{"name", name}, {"model", model.value_or("")}});
   }
+  json["signed_challenge"] = OrNull(signed_challenge);
   json["guard"] = of_caller.tool_policy.guard;
   json["guard_allows_missing_judges"] = of_caller.guard_allows_missing_judges;
   return ToReply(json);

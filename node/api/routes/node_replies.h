@@ -17,7 +17,8 @@ HttpReply ReadyReply(const NodeStatus& status, bool tell, const Roster* roster =
 
 // The nodes of `roster` and the links to them, and this node's status.
 HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peers,
-                     const Roster& roster, const ClientLimits& of_caller = {});
+                     const Roster& roster, const ClientLimits& of_caller = {},
+                     const std::string& signed_challenge = "");
 
 // The links to the nodes of all rosters that this node serves.
 HttpReply PeersReply(const std::vector<PeerInfo>& peers);

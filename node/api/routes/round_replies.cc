@@ -204,6 +204,9 @@ void RoundReplies::CreateSigned(const Call& call) const {
                                             .message = std::string(query.status().message()),
                                             .code = "roster_retired"}));
   }
+  if (absl::IsPermissionDenied(query.status())) {
+    return call.exchange->Reply(ErrorReply(OwnNodeError(query.status())));
+  }
   if (!query.ok()) return call.exchange->Reply(ErrorReply(FromStatus(query.status())));
   if (const auto error = WhyNotOwnQuery(access_, call, *query)) {
     return call.exchange->Reply(ErrorReply(*error));
@@ -282,6 +285,7 @@ void RoundReplies::ReceiptOfRound(const Call& call) {
   if (!round || !BeginProof(call)) return;
   const absl::StatusOr<Proofs::Bundle> proof = access_.proofs->Read(*round);
   if (!proof.ok()) return call.exchange->Reply(ErrorReply(NoProof(proof.status(), *round)));
+  if ((*proof)->query.local) return call.exchange->Reply(ErrorReply(NoReceiptError()));
   call.exchange->Reply({.body = Dump(ReceiptJson(**proof)) + "\n"});
 }
 

@@ -45,6 +45,7 @@ uint64_t MillisecondsSince(Clock::time_point start) {
 
 void ScheduleCall(const CallSchedule& schedule, ModelCall& call) {
   call.background = schedule.background;
+  call.local = schedule.local;
   call.sponsor = schedule.sponsor;
   call.meter = schedule.meter;
 }
@@ -111,11 +112,12 @@ class ComposedModels final : public Models {
     call.round_started_unix_ms = schedule.round_started_unix_ms;
     call.deadline = start + schedule.time_limit;
     ScheduleCall(schedule, call);
-    call.on_retry = [this](const Abstain& why) { errors_.OnRetry(Phase::kAnswer, why); };
+    call.on_retry = ErrorRecorder(Phase::kAnswer, schedule.local);
     const CallId id = next_call_++;
     answers_[round].insert(id);
     answer_->Complete(id, std::move(call),
-                      [this, round, id, start, reviewed, done = std::move(done)](CallResult result) {
+                      [this, round, id, start, reviewed, local = schedule.local,
+                       done = std::move(done)](CallResult result) {
                         {
                           std::lock_guard lock(mutex_);
                           EraseOne(answers_, round, id);
@@ -125,7 +127,7 @@ class ComposedModels final : public Models {
                           answer->usage.elapsed_ms = MillisecondsSince(start);
                           if (reviewed) finished = ReadFindings(*reviewed, std::move(*answer));
                         }
-                        errors_.OnEnd(Phase::kAnswer, std::get_if<Abstain>(&finished));
+                        errors_.OnEnd(Phase::kAnswer, std::get_if<Abstain>(&finished), local);
                         done(std::move(finished));
                       });
   }
@@ -137,6 +139,7 @@ class ComposedModels final : public Models {
       return;
     }
     if (request.conversation->review) return JudgeReview(std::move(request), std::move(done));
+    const bool local = request.schedule.local;
     const JudgeSheet sheet(request);
     const auto fill = std::bind_front(&JudgeSheet::Fill, sheet);
     if (request.answers.empty()) {
@@ -148,7 +151,7 @@ class ComposedModels final : public Models {
     }
     if (options_.method == JudgeMethod::kAllAtOnce) {
       auto judging = NewJudging(std::move(request));
-      judging->waiters.push_back(Finisher(fill, judging->start, std::move(done)));
+      judging->waiters.push_back(Finisher(fill, judging->start, local, std::move(done)));
       Start(judging);
       return;
     }
@@ -162,7 +165,7 @@ class ComposedModels final : public Models {
     }
     auto whole = std::make_shared<JudgementParts>(
         count, [this, usage = judgings[0]->round_usage,
-                finish = Finisher(fill, start, std::move(done))](Findings findings) {
+                finish = Finisher(fill, start, local, std::move(done))](Findings findings) {
           {
             std::lock_guard lock(mutex_);
             findings.usage = *usage;
@@ -260,22 +263,29 @@ class ComposedModels final : public Models {
   void JudgeReview(JudgeRequest request, JudgeDone done) {
     JudgeRequest findings = FindingsAsAnswers(request);
     const size_t count = findings.answers.size();
+    const bool local = request.schedule.local;
     auto finish = Finisher(std::bind_front(FillReviewSheet, std::move(request)), Clock::now(),
-                           std::move(done));
+                           local, std::move(done));
     if (count == 0) return callbacks_.Post([finish] { finish({{}, "", Unbilled()}); });
     const auto judging = NewJudging(std::move(findings));
     judging->waiters.push_back(std::move(finish));
     Start(judging);
   }
 
+  std::function<void(const Abstain&)> ErrorRecorder(Phase phase, bool local) {
+    return [this, phase, local](const Abstain& why) { errors_.OnRetry(phase, why, local); };
+  }
+
   std::function<void(const Findings&)> Finisher(std::function<JudgeResult(const Findings&)> fill,
-                                                Clock::time_point start, JudgeDone done) {
-    return [this, fill = std::move(fill), start, done = std::move(done)](const Findings& findings) {
+                                                Clock::time_point start, bool local,
+                                                JudgeDone done) {
+    return [this, fill = std::move(fill), start, local,
+            done = std::move(done)](const Findings& findings) {
       JudgeResult result = fill(findings);
       if (auto* judgement = std::get_if<Judgement>(&result)) {
         judgement->usage.elapsed_ms = MillisecondsSince(start);
       }
-      errors_.OnEnd(Phase::kSheet, std::get_if<Abstain>(&result));
+      errors_.OnEnd(Phase::kSheet, std::get_if<Abstain>(&result), local);
       done(std::move(result));
     };
   }
@@ -320,9 +330,9 @@ class ComposedModels final : public Models {
   void Call(const std::shared_ptr<Judging>& judging, ModelCall call) {
     judging->call = next_call_++;
     ScheduleCall(judging->schedule, call);
-    call.on_retry = [this](const Abstain& why) { errors_.OnRetry(Phase::kSheet, why); };
+    call.on_retry = ErrorRecorder(Phase::kSheet, call.local);
     judge_->Complete(judging->call, std::move(call), [this, judging](CallResult result) {
-      if (std::holds_alternative<Completion>(result)) errors_.OnEnd(Phase::kSheet, nullptr);
+      if (std::holds_alternative<Completion>(result)) errors_.OnSuccess(Phase::kSheet);
       Continue(judging, judging->run->Next(std::move(result)));
     });
     if (judging->limits_retries) judge_->LimitRetries(judging->call);

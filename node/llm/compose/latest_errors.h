@@ -14,17 +14,20 @@ class LatestErrors {
  public:
   explicit LatestErrors(ModelRetried on_retry) : on_retry_(std::move(on_retry)) {}
 
-  void OnRetry(Phase phase, const Abstain& why) {
+  // `local`: as in CallSchedule.
+  void OnRetry(Phase phase, const Abstain& why, bool local) {
     const Abstain bounded = Bounded(why);
-    const bool first = Exchange(phase, bounded).empty();
+    const bool first = Exchange(phase, bounded, local).empty();
     if (first && on_retry_) on_retry_(phase == Phase::kAnswer ? "answer" : "judge", bounded);
   }
 
   // `abstain` is null after a success.
-  void OnEnd(Phase phase, const Abstain* abstain) {
-    if (abstain == nullptr || IsModelError(*abstain))
-      Exchange(phase, abstain == nullptr ? Abstain{} : *abstain);
+  void OnEnd(Phase phase, const Abstain* abstain, bool local) {
+    if (abstain == nullptr) return OnSuccess(phase);
+    if (IsModelError(*abstain)) Exchange(phase, *abstain, local);
   }
+
+  void OnSuccess(Phase phase) { Exchange(phase, Abstain{}, /*local=*/false); }
 
   ModelErrors Get() const {
     const std::lock_guard lock(mutex_);
@@ -32,8 +35,9 @@ class LatestErrors {
   }
 
  private:
-  std::string Exchange(Phase phase, const Abstain& error) {
+  std::string Exchange(Phase phase, const Abstain& error, bool local) {
     const std::lock_guard lock(mutex_);
+    (phase == Phase::kAnswer ? errors_.answer_is_local : errors_.judge_is_local) = local;
     (phase == Phase::kAnswer ? errors_.answer_cause : errors_.judge_cause) = error.cause;
     return std::exchange(phase == Phase::kAnswer ? errors_.answer : errors_.judge, error.detail);
   }

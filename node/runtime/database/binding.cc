@@ -186,7 +186,7 @@ absl::StatusOr<uint64_t> Bind(Store& store, const std::string& file) {
 
 absl::StatusOr<uint64_t> AcceptLostDatabase(Store& store, const std::string& file,
                                             int64_t watermark_unix_ms, int64_t lost_until_unix_ms) {
-  const auto keyspaces = seat_table::Keyspaces(store);
+  const auto keyspaces = seat_table::KeyspacesWithTwins(store);
   if (!keyspaces.ok()) return keyspaces.status();
   WriteBatch writes;
   for (const std::string& keyspace : *keyspaces) {

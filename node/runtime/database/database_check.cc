@@ -50,6 +50,7 @@ class DatabaseCheck {
 
   // Verifies each proof with its own roster, which may be an older one.
   absl::Status Rounds() {
+    const bool is_twin = verifier_.roster().only_voter().has_value();
     return Each(keys::kSummary, [&](std::string_view key, std::string_view value) {
       const std::optional<RoundId> round = keys::RoundOf(key);
       store::v1::RoundSummary summary;
@@ -60,9 +61,10 @@ class DatabaseCheck {
       const std::string name = "round " + round->Hex();
       const absl::StatusOr<std::string> bundle = archive::ReadBundle(store_, *round);
       if (!bundle.ok()) return Problem(name, bundle.status());
-      const absl::StatusOr<CheckedBundle> checked = VerifyBundle(*bundle, nullptr);
+      const absl::StatusOr<CheckedBundle> checked =
+          is_twin ? VerifyBundleOrLocal(*bundle, nullptr) : VerifyBundle(*bundle, nullptr);
       if (!checked.ok()) return Problem(name, checked.status());
-      if (checked->round != *round) {
+      if (checked->round != *round || checked->query.local != is_twin) {
         report_.problems.push_back(name + ": the stored proof belongs to another round");
         return;
       }
@@ -110,6 +112,20 @@ class DatabaseCheck {
   DatabaseReport& report_;
 };
 
+absl::Status CheckTwin(Store& store, const SeatRecord& record,
+                       const std::function<void(uint64_t)>& progress, DatabaseReport& report) {
+  const Keyspace keyspace(store, seat_table::TwinKeyspaceOf(record.keyspace));
+  const absl::StatusOr<std::string> stored = keyspace.Get(keys::kVoter);
+  if (!stored.ok()) return absl::IsNotFound(stored.status()) ? absl::OkStatus() : stored.status();
+  const uint64_t voter = keys::FromBigEndian(*stored);
+  if (voter >= record.roster.nodes().size()) {
+    report.problems.emplace_back("the record of the local rounds names no node of their roster");
+    return absl::OkStatus();
+  }
+  const Roster twin = record.roster.Twin(NodeIndex{static_cast<uint16_t>(voter)});
+  return DatabaseCheck(keyspace, twin, progress, report).Run();
+}
+
 }  // namespace
 
 absl::StatusOr<DatabaseReport> CheckDatabase(Store& store, const Roster& roster,
@@ -124,7 +140,8 @@ absl::StatusOr<DatabaseReport> CheckDatabase(Store& store, const Roster& roster,
   }
   for (const SeatRecord& record : *adopted) {
     const Keyspace keyspace(store, record.keyspace);
-    const absl::Status status = DatabaseCheck(keyspace, record.roster, progress, report).Run();
+    absl::Status status = DatabaseCheck(keyspace, record.roster, progress, report).Run();
+    if (status.ok()) status = CheckTwin(store, record, progress, report);
     if (!status.ok()) return status;
   }
   return report;

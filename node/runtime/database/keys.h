@@ -49,6 +49,7 @@ inline constexpr std::string_view kHalted = "h";      // why this node must not 
 inline constexpr std::string_view kCluster = "c";     // cluster_id of the open rounds
 inline constexpr std::string_view kReceivers = "g";   // the models at the last start (receivers.h)
 inline constexpr std::string_view kLastRound = "L";   // the round that began last, in hexadecimal
+inline constexpr std::string_view kVoter = "V";       // only of a twin: this node's index
 // The keys above exist once for each roster, in its keyspace (seat_table.h). The keys below exist
 // once in the database.
 inline constexpr std::string_view kBinding = "i";     // binds the database to the key's directory
@@ -56,6 +57,7 @@ inline constexpr std::string_view kNotANodes = "k";   // mark of a copy or a rep
 inline constexpr std::string_view kLostUntil = "W";   // time of the last lost database (binding.h)
 inline constexpr std::string_view kSeat = "s/";       // keyspace -> Seat
 inline constexpr std::string_view kKeyspace = "n/";   // prefix of the keyspaces of later rosters
+inline constexpr std::string_view kTwin = "T/";       // prefix of the keyspaces of twins
 inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API -> its open rounds
 inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
 inline constexpr std::string_view kHistory = "l/";    // see node/history/log.h

@@ -19,6 +19,7 @@ RoundSummary FromStored(const store::v1::RoundSummary& stored, const Roster& ros
   if (const auto id = Digest::FromBytes(stored.round_id())) summary.id = RoundId{*id};
   summary.cluster_id = roster.cluster_id();
   summary.epoch = roster.epoch();
+  summary.local = roster.only_voter().has_value();
   const auto outcome = static_cast<Outcome>(stored.outcome());
   summary.state = outcome == Outcome::kDecided ? RoundSummary::State::kDecided
                                                : RoundSummary::State::kFailed;
@@ -81,6 +82,7 @@ absl::StatusOr<RoundSummary> Get(const Source& source, const RoundId& round) {
   summary.id = round;
   summary.cluster_id = source.roster->cluster_id();
   summary.epoch = source.roster->epoch();
+  summary.local = source.roster->only_voter().has_value();
   summary.state = RoundSummary::State::kUndecided;
   return summary;
 }

@@ -99,5 +99,20 @@ absl::StatusOr<std::vector<std::string>> Keyspaces(const Store& store) {
   return keyspaces;
 }
 
+std::string TwinKeyspaceOf(std::string_view keyspace) {
+  return std::string(keys::kTwin).append(keyspace);
+}
+
+absl::StatusOr<std::vector<std::string>> KeyspacesWithTwins(const Store& store) {
+  const absl::StatusOr<std::vector<std::string>> of_seats = Keyspaces(store);
+  if (!of_seats.ok()) return of_seats;
+  std::vector<std::string> keyspaces;
+  for (const std::string& keyspace : *of_seats) {
+    keyspaces.push_back(keyspace);
+    keyspaces.push_back(TwinKeyspaceOf(keyspace));
+  }
+  return keyspaces;
+}
+
 }  // namespace seat_table
 }  // namespace decentd

@@ -47,5 +47,11 @@ void Remove(const SeatRecord& record, WriteBatch* writes);
 // table is empty, as in databases of older versions.
 absl::StatusOr<std::vector<std::string>> Keyspaces(const Store& store);
 
+// The keyspace of the seat's local rounds. The table does not list it, so no code that serves peers
+// finds these rounds.
+std::string TwinKeyspaceOf(std::string_view keyspace);
+// As Keyspaces. Each one is followed by that of its twin.
+absl::StatusOr<std::vector<std::string>> KeyspacesWithTwins(const Store& store);
+
 }  // namespace seat_table
 }  // namespace decentd

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <string_view>
 #include <system_error>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "node/runtime/database/keys.h"
@@ -14,17 +15,24 @@ namespace {
 
 // So many keys with this prefix show a use. The keys of the first roster have no further prefix.
 struct SignOfUse {
-  std::string_view prefix;
+  std::string prefix;
   size_t keys;
 };
 
-constexpr SignOfUse kSignsOfUse[] = {
-    {keys::kSeat, 2}, {keys::kJournal, 1}, {keys::kSummary, 1}, {keys::kTombstone, 1}};
+std::vector<SignOfUse> SignsOfUse() {
+  std::vector<SignOfUse> signs{{std::string(keys::kSeat), 2}};
+  for (const std::string_view keyspace : {std::string_view(), keys::kTwin}) {
+    for (const std::string_view kind : {keys::kJournal, keys::kSummary, keys::kTombstone}) {
+      signs.push_back({std::string(keyspace).append(kind), 1});
+    }
+  }
+  return signs;
+}
 
 }  // namespace
 
 absl::StatusOr<bool> HasUsedRoster(const Store& store) {
-  for (const SignOfUse& sign : kSignsOfUse) {
+  for (const SignOfUse& sign : SignsOfUse()) {
     size_t found = 0;
     const auto count = [&](std::string_view, std::string_view) { return ++found < sign.keys; };
     const absl::Status status = store.Scan(sign.prefix, PrefixEnd(sign.prefix), false, count);
@@ -41,7 +49,7 @@ absl::StatusOr<bool> PeekHasUsedRoster(const std::string& data_directory) {
       !error) {
     return false;
   }
-  for (const SignOfUse& sign : kSignsOfUse) {
+  for (const SignOfUse& sign : SignsOfUse()) {
     absl::StatusOr<WriteBatch> found;
     for (int i = 0; i < kAttempts && !found.ok(); ++i) {
       found = PeekRocksDb(data_directory, sign.prefix, sign.keys);

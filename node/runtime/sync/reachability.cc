@@ -77,7 +77,7 @@ NodeSet Reachability::Connected(int64_t now_ms) const {
 }
 
 bool Reachability::HasQuorum(int64_t now_ms) const {
-  return Reachable(now_ms).Size() >= roster_.n() - roster_.f();
+  return Reachable(now_ms).Size() >= roster_.needed_voters();
 }
 
 std::optional<NodeIndex> Reachability::RelayOf(NodeIndex node, int64_t now_ms) const {

@@ -43,7 +43,7 @@ async function audienceOf({ query: { members: names = [], nonce }, roster, round
 }
 
 async function turnsOf(report) {
-  const { query: { messages, parent }, roundId } = report;
+  const { query: { messages, parent, local = false }, roundId } = report;
   const { members, receivers } = await audienceOf(report);
   const turns = [], options = {};
   // The last message of a second pass quotes the first answers.
@@ -67,7 +67,7 @@ async function turnsOf(report) {
   for (const turn of turns.slice(1)) if (await isCheckFindings(turn.copied ?? '')) turn.model = CHECK_MODEL;
   // A turn needs both parts to reach the models again.
   return turns.map((turn) => ({
-    receivers,
+    receivers, local,
     ...turn, text: turn.text.trim() || turn.files.length > 0 ? turn.text : '[No question.]', copied: turn.copied || '[No answer.]',
   }));
 }

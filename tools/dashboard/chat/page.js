@@ -5,7 +5,7 @@ import { ask, cancel, changeTurn, keepShown } from './asking.js';
 import { adoptionOf, checkOf, checksIn, repairOf } from './checks.js';
 import { Composer, hasKeyboard, keepDraft, rememberMembers } from './composer.js';
 import { ConversationList } from './list.js';
-import { consentToCheck, followsAfter } from './receivers.js';
+import { consentToCheck, followsAfter, isPrivateAfter } from './receivers.js';
 import {
   checkedTurn, continued, hasReply, isAwaited, isCheck, isReviewed, isSolo, isUnrevised, omittedAfter,
 } from './request.js';
@@ -35,7 +35,7 @@ class Chat {
     Object.assign(this, { id, signal, turns: [], views: new Map(), drawing: Promise.resolve() });
     this.heading = h('h1', { dir: 'auto' }, 'Chat');
     this.intro = h('p', { class: 'intro' }, 'Choose one model, or the whole council, whose models answer and then score each other. ',
-      'All nodes of the council store your messages. The members that you ask send them to their providers.');
+      'All nodes of the council store your messages, unless the menu marks the model as private. The members that you ask send them to their providers.');
     this.warning = h('div', {});
     this.log = h('div', { class: 'turns' });
     this.thread = h('div', { class: 'thread' }, this.heading, this.intro, this.log, this.warning);
@@ -97,10 +97,10 @@ class Chat {
       // If the storage fails or was cleared, the shown turns are the conversation.
       const before = conversation?.turns ?? [...this.turns];
       if (isAwaited(before.at(-1))) return undefined;
-      const follows = followsAfter(before), turns = extend(before);
+      const follows = followsAfter(before), isPrivate = isPrivateAfter(before), turns = extend(before);
       if (!turns) return undefined;
       const turn = turns.at(-1);
-      if (!isCheck(turn)) Object.assign(turn, { follows, omitted: omittedAfter(turns.slice(0, -1), turn) });
+      if (!isCheck(turn)) Object.assign(turn, { follows, ...isPrivate && { isPrivate }, omitted: omittedAfter(turns.slice(0, -1), turn) });
       return { ...withTurns(conversation, turns), id, updated: Date.now() };
     });
     if (!changed) throw Object.assign(new Error('The last question has no answer yet. Wait for it, or stop it.'), { isEarly: true });

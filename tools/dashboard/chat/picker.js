@@ -22,6 +22,12 @@ function rolesOf({ worker, evaluator, answer_provider: answers, judge_provider: 
   return [worker ? role('answers', answers) : 'does not answer', ' · ', evaluator ? role('judges', judges) : 'does not judge'];
 }
 
+// In a council with other operators, a question to only this node's model stays on this node. Its judge reads tool calls.
+function privacyOf({ self, evaluator, answer_provider: answers, judge_provider: judges }, shared) {
+  if (!self || !shared) return '';
+  return evaluator && judges && judges !== answers ? ` · tool calls go to ${oneWord(judges)}` : ' · private';
+}
+
 const priceOf = (usd, prices, nodes) => estimateInWords(usd, prices, nodes.map((node) => node.model_family));
 const optionOf = ({ value, label, price }) => h('option', { value }, [label, price].filter(Boolean).join(' · '));
 
@@ -55,9 +61,9 @@ export class MemberPicker {
   /** Reads the members and their prices again. */
   async load() {
     try {
-      const { data, key_members: permitted } = await get('/v1/nodes', this.signal);
+      const { data, node: { shared }, key_members: permitted } = await get('/v1/nodes', this.signal);
       const mayAsk = ({ name }) => !permitted || permitted.some((one) => one.name === name);
-      Object.assign(this, { nodes: data.filter((node) => (node.worker || node.evaluator) && mayAsk(node)) });
+      Object.assign(this, { nodes: data.filter((node) => (node.worker || node.evaluator) && mayAsk(node)), shared });
       this.drawPanel();
       this.set(this.choice);
     } catch (error) {
@@ -90,7 +96,7 @@ export class MemberPicker {
     const plainPrices = this.policy === 'decent' ? prices : null;
     const who = namesInRoster(nodes);
     const soloOption = (node) => {
-      const label = `${who.text(node.name)}${node.up ? '' : ' · offline'}`;
+      const label = `${who.text(node.name)}${privacyOf(node, this.shared)}${node.up ? '' : ' · offline'}`;
       const estimate = (node === chosen ? plainPrices : prices)?.solos?.find(({ agent }) => agent === node.name);
       return { value: node.name, label, price: priceOf(estimate?.cost_usd, prices, [node]) };
     };
@@ -121,7 +127,8 @@ export class MemberPicker {
       gone.length > 0 && h('p', { class: 'notice warn' }, 'The council no longer has ',
         gone.map(({ model, name }, i) => [i > 0 && ', ', member(model, name)]), '. Choose again.'),
       h('p', { class: 'hint' },
-        'Only the chosen members\' providers receive the conversation. All nodes still vote, and store it.'),
+        'Only the chosen members\' providers receive the conversation. All nodes still vote, and store it',
+        this.shared && nodes.some(({ self }) => self) ? ', unless you choose only this node\'s model.' : '.'),
       h('div', { class: 'choices' }, nodes.map(row)));
   }
 }

@@ -3,7 +3,9 @@
 //
 //   receivers  the members that it was sent to
 //   follows    {receivers}, or {round} after a turn without them (stored.js); null if it may go to everyone
-//   consent    {further, left, present}: the turn was not sent, and waits for the user's decision
+//   local      whether it has stayed on this node
+//   isPrivate  it continues a local turn, so other nodes need a consent
+//   consent    {further, left, present, isPrivate}: the turn was not sent, and waits for the user's decision
 //
 // The conversation's `checkers` are the members to which the user has allowed to send it for a check.
 
@@ -57,8 +59,24 @@ export function followsAfter(turns) {
   return rounds.length > 0 ? { round: rounds.at(-1) } : followsAfter(turns.slice(0, -1));
 }
 
+/** The value of `isPrivate` for a turn that continues, repeats or edits these. */
+export const isPrivateAfter = (turns) => Boolean(turns.findLast((turn) => turn.local !== undefined && !isCheck(turn))?.local);
+
 /** The fields of a turn before its first request. Throws an Error with `consent` if it needs one. */
-export async function addressed({ members, follows }, { data }, signal) {
+export async function addressed(turn, council, signal) {
+  const { data, node, key_members: permitted } = council, present = membersOf(data);
+  const isSelf = ({ name }) => name === node.name;
+  const asked = present.filter((one) => isIn(turn.members ?? present, one) && (permitted?.some(({ name }) => name === one.name) ?? true));
+  const further = asked.filter((one) => !isSelf(one));
+  if (turn.isPrivate && node.shared && further.length > 0) {
+    const consent = { further, left: present.filter(isSelf), present, isPrivate: true };
+    throw Object.assign(new Error('the conversation would leave this node'), { consent });
+  }
+  const fields = await receiversOf(turn, council, signal);
+  return node.shared && asked.length > 0 ? { ...fields, local: further.length === 0 } : fields;
+}
+
+async function receiversOf({ members, follows }, { data }, signal) {
   const present = membersOf(data);
   if (members) {
     const left = members.filter((one) => isIn(present, one));
@@ -75,9 +93,12 @@ export async function addressed({ members, follows }, { data }, signal) {
 
 const listOf = (members) => members.map(({ name, model }, i) => [i > 0 && ', ', member(model, name)]);
 
-export const consentNotice = ({ further, left }) => notice('warn',
-  h('p', { role: 'alert', 'data-consent': '' }, 'New in the council: ', listOf(further),
-    '. Send this whole conversation there too?'),
+const ALL_OPERATORS = 'The operators of all nodes can then read it.';
+
+export const consentNotice = ({ further, left, isPrivate }) => notice('warn',
+  h('p', { role: 'alert', 'data-consent': '' }, isPrivate
+    ? ['This conversation has stayed on this node. Send all of it to ', listOf(further), '? ', ALL_OPERATORS]
+    : ['New in the council: ', listOf(further), '. Send this whole conversation there too?']),
   h('p', { class: 'hint' }, 'No model has received this question. ',
     left.length > 0 ? ['The earlier members are ', listOf(left), '.']
       : 'To keep the conversation from them, start a new chat.'));
@@ -89,11 +110,12 @@ async function priceOfCheck(messages, signal) {
   return estimateInWords(estimates?.data[0].cost_usd, estimates);
 }
 
-function confirmCheck(further, price, prompt) {
+function confirmCheck(further, price, isPrivate, prompt) {
   return new Promise((resolve) => {
     const button = (label, agrees) => h('button', { type: 'button', onclick: () => resolve(agrees) }, label);
     fill(prompt, notice('warn',
-      h('p', { role: 'alert', 'data-consent': '' }, 'A check sends the conversation up to this answer to ', listOf(further), ' too.'),
+      h('p', { role: 'alert', 'data-consent': '' }, 'A check sends the conversation up to this answer to ', listOf(further), ' too.',
+        isPrivate && ` ${ALL_OPERATORS}`),
       h('p', { class: 'hint' }, 'The whole council answers and judges, so the check costs ',
         price ? h('strong', { class: 'price' }, price) : 'about as much as a question to the whole council',
         '. Your choice also applies to later checks of this conversation.'),
@@ -112,16 +134,16 @@ export async function consentToCheck(id, turns, prompt, signal) {
   const further = present.filter((one) => !isIn(known, one));
   if (further.length === 0) return present;
   const price = await priceOfCheck([...messagesOf(turns), { content: answerText(turns.at(-1)) }], signal);
-  if (!await confirmCheck(further, price, prompt)) return null;
+  if (!await confirmCheck(further, price, isPrivateAfter(turns), prompt)) return null;
   await change(id, (one) => one && { ...one, checkers: [...one.checkers ?? [], ...present] });
   return present;
 }
 
 /** decide(fields) sends the turn with these fields. */
-export function consentButtons({ left, present }, decide) {
+export function consentButtons({ left, present, isPrivate }, decide) {
   const button = (label, fields) => h('button', { type: 'button', onclick: () => decide(fields) }, label);
   return [
     left.length > 0 && button('Only the earlier members', { members: left }),
-    button('Send to all', { follows: { receivers: present } }),
+    button(isPrivate ? 'Send it' : 'Send to all', { follows: { receivers: present }, isPrivate: false }),
   ];
 }

@@ -24,6 +24,7 @@ const MARKS = {
     kind: 'part', label: 'signed by a part of your council',
     advice: 'You trust each of these nodes, but they are too few to speak for your council. Have you removed the others?',
   },
+  local: { kind: 'local', label: 'only on this node' },
   foreign: { kind: 'foreign', label: 'not your council', advice: 'You trust other councils than this one.' },
 };
 
@@ -63,7 +64,7 @@ export function markOf(checked) {
   if (!checked) return { kind: 'pending', label: 'verifying…' };
   if (checked.state === 'invalid') return { kind: 'invalid', label: 'verification failed', sign: 'cross' };
   if (checked.state === 'unchecked') return { kind: 'unchecked', label: 'not verified' };
-  return MARKS[relationTo(checked.report)];
+  return MARKS[checked.report.query.local ? 'local' : relationTo(checked.report)];
 }
 
 function tokensInWords({ tokens, tokensKnown }) {
@@ -196,7 +197,8 @@ function proofInWords(checked, checkAgain) {
     trustCouncil(checked.report);
   };
   return [
-    h('p', {}, `This browser has verified that ${decisions.length} of ${roster.n} nodes signed this `,
+    h('p', {}, query.local ? `Only the node ${decisions[0].name} has signed and stored this `
+      : `This browser has verified that ${decisions.length} of ${roster.n} nodes signed this `,
       'result for this conversation. A signature does not make an answer true.'),
     query.members.length > 1 && h('p', {}, 'Chosen members: ',
       choiceFact(query.members, tolerated, members.map(({ model }) => model))[1]),

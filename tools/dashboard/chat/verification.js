@@ -45,7 +45,7 @@ export async function verifyTurn(turns, signal) {
       ...[firstRound, round, keptBy].filter(Boolean).map((id) => getBundle(id, signal))]);
     const bytes = await new Blob(bundles).arrayBuffer();
     const canVerify = !globalThis.crypto.subtle || await ed25519Supported();
-    const report = await (canVerify ? verifyBundle : readBundle)(bytes);
+    const report = await (canVerify ? verifyBundle : readBundle)(bytes, { acceptsLocal: true });
     const first = firstRound ? await readBundle(bundles[0]) : report;
     const second = keptBy ? await readBundle(bundles.at(-1)) : null;
     const reason = isCheck(turns.at(-1)) ? await mismatchOfCheck(turns, report) : mismatch(turns, report, first);

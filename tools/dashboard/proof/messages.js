@@ -10,7 +10,7 @@ import {
 } from './limits.js';
 import * as pb from './protobuf.js';
 import { FINDINGS, FINDING_SCORES, canBeReview, readFindingScores, readFindings } from './review_fields.js';
-import { PHASE_ANSWER, PHASE_SHEET, hasRole } from './roster.js';
+import { PHASE_ANSWER, PHASE_SHEET, hasRole, onlyMember } from './roster.js';
 import {
   IMAGES, TOOLS, TOOL_CALLS, hasPolicy, readMessage, readOffer, readToolCalls,
 } from './tools.js';
@@ -51,7 +51,7 @@ const QUERY = pb.schema({
   parent: [21, pb.message(pb.schema({
     roundId: [1, pb.bytes], winner: [2, pb.string], shared: [3, pb.bool], promptVersion: [4, pb.uint32],
   }))],
-  members: [22, pb.repeated(pb.string)], review: [23, pb.bool],
+  members: [22, pb.repeated(pb.string)], review: [23, pb.bool], local: [24, pb.bool],
 });
 const ENTRY = pb.message(pb.schema({
   author: [1, pb.uint32], scores: [2, pb.packed(pb.uint32)], declined: [3, pb.bool],
@@ -185,6 +185,7 @@ export function decodeQuery(roster, body) {
   if ((needsVersion4 && !roster.version4) || !isName(policy)) return null;
   if (parent?.promptVersion && !roster.version5) return null;
   if (query.members && !isChoice(roster, query)) return null;
+  if (query.local && onlyMember(roster, query) === null) return null;
   if (query.review && !canBeReview(roster, query)) return null;
   const { answerSoftMs = 0, answerHardMs = 0, sheetSoftMs = 0, sheetHardMs = 0 } = query;
   if (!areDeadlines(answerSoftMs, answerHardMs) || !areDeadlines(sheetSoftMs, sheetHardMs)) {
@@ -198,7 +199,7 @@ export function decodeQuery(roster, body) {
     sheetHardMs, nonce: query.nonce, expiryUnixMs: plain(expiryUnixMs), committee,
     offer, candidates, waitForAll, judgesOptional, members: query.members ?? [],
     ...(policy && { policy }), ...(instructionBytes && { instructionBytes }),
-    ...(judgeHarm && { judgeHarm }), ...(query.review && { review: true }),
+    ...(judgeHarm && { judgeHarm }), ...(query.review && { review: true }), ...(query.local && { local: true }),
     ...(parent && {
       parent: {
         round: toHex(parent.roundId), winner: parent.winner, shared: Boolean(parent.shared),

@@ -109,7 +109,7 @@ export async function verifyReceipt(parts, trusted) {
   let query = null;
   if (parts.query) {
     query = await isNamed('query', parts.query, roundId) && decodeQuery(roster, parts.query);
-    ensure(query, 'query', `the attachment is not the question of round ${round}`);
+    ensure(query && !query.local, 'query', `the attachment is not the question of round ${round}`);
     checks.query = `round ${round}`;
   }
   const best = await checkedWinner(parts.winner, { roster, query, roundId, verdict });

@@ -179,6 +179,13 @@ function narrowed(roster, phase, panel, members) {
       roster, phase, members, Math.min(panel.faulty, mostFaulty(roster, phase, members.length)));
 }
 
+// The index of the only member whose models the query can reach, or null.
+export function onlyMember({ nodes }, { members = [] }) {
+  const asked = nodes.filter(({ name, worker, evaluator }) =>
+    (worker || evaluator) && (members.length === 0 || members.includes(name)));
+  return asked.length === 1 ? asked[0].index : null;
+}
+
 // The panels of one round: [phase A, phase S]. They have only the members that the query names, if
 // it names any. For a committee of k, each panel has at most k of them: those with the smallest lots.
 // The lots depend only on the round's id, so all nodes and verifiers choose the same members.

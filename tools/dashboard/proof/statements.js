@@ -1,6 +1,6 @@
 // The signed statements of one bundle. Checks each envelope once, although several certificates can
 // share it, in the order of SPEC.md, section 2 (size, author, signature, body, role).
-import { equal } from './bytes.js';
+import { ByteWriter, equal } from './bytes.js';
 import { sha256 } from './digest.js';
 import { verifySignature } from './ed25519.js';
 import { ProofError } from './errors.js';
@@ -25,6 +25,7 @@ export class Statements {
   #onProgress;
   #total;
   #known = new Map();  // envelope -> {value, digest} or {fault}
+  #twin = null;        // of a local round: {voter, id}
 
   // onProgress({done, total}) counts envelopes. checkSignatures = false skips only the signatures.
   constructor(roster, total, { checkSignatures, onProgress }) {
@@ -32,6 +33,12 @@ export class Statements {
     this.#total = total;
     this.#checkSignatures = checkSignatures;
     this.#onProgress = onProgress;
+  }
+
+  // From now on, only this node can sign, and its signatures cover the id of its twin.
+  async acceptOnly(voter) {
+    const id = await sha256(new ByteWriter().ascii('decentd/local').raw(this.#roster.clusterId).bytes());
+    this.#twin = { voter, id };
   }
 
   // Checks these envelopes concurrently. get() reports the errors in the order of the bundle, so
@@ -58,10 +65,11 @@ export class Statements {
     const { name, author, body } = envelope;
     const roster = this.#roster;
     if (body.length > maxBodyBytes(roster, name)) return { fault: 'too_large' };
-    const isKnown = name === 'query' ? author === CLIENT : author < roster.n;
+    const isVoter = this.#twin ? author === this.#twin.voter : author < roster.n;
+    const isKnown = name === 'query' ? author === CLIENT : isVoter;
     if (!isKnown) return { fault: 'unknown_author' };
     // Decodes the body of a query first, because it contains the key.
-    if (name !== 'query' && !await this.#isSigned(roster.nodes[author].key, envelope)) {
+    if (name !== 'query' && !await this.#isSigned(roster.nodes[author].key, envelope, this.#twin?.id)) {
       return { fault: 'bad_signature' };
     }
     const decode = DECODERS[name];
@@ -82,9 +90,8 @@ export class Statements {
     return { author, value, digest: await sha256(body) };
   }
 
-  async #isSigned(key, { name, body, signature }) {
-    return !this.#checkSignatures ||
-        verifySignature(key, name, this.#roster.clusterId, body, signature);
+  async #isSigned(key, { name, body, signature }, id = this.#roster.clusterId) {
+    return !this.#checkSignatures || verifySignature(key, name, id, body, signature);
   }
 }
 

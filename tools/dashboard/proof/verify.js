@@ -28,7 +28,7 @@ import { makeReport } from './report.js';
 import { encodeReply, replyOf } from './reply.js';
 import { reviewOf } from './review.js';
 import { reviewMarkdown } from './review_markdown.js';
-import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, panelsOf } from './roster.js';
+import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, onlyMember, panelsOf } from './roster.js';
 import { SameResults } from './same_result.js';
 import { replyOfSecondPass, roundWithParent } from './second_pass.js';
 import { Statements, areEchoes } from './statements.js';
@@ -43,18 +43,19 @@ export { ed25519Supported } from './ed25519.js';
 export { compareRules } from './report.js';
 
 export function readBundle(bytes) {
-  return check(bytes, { checkSignatures: false, trusted: null, onProgress: null });
+  return check(bytes, { checkSignatures: false, trusted: null, onProgress: null, acceptsLocal: true });
 }
 
 // If `trustedClusterId` (hex) is set, the bundle must belong to that cluster. Calls
-// onProgress({done, total}) while it checks the envelopes.
-export async function verifyBundle(bytes, { trustedClusterId = null, onProgress = null } = {}) {
+// onProgress({done, total}) while it checks the envelopes. Only with `acceptsLocal`, the report can
+// have `query.local`. One node has then signed the proof, so it is no decision of the council.
+export async function verifyBundle(bytes, { trustedClusterId = null, onProgress = null, acceptsLocal = false } = {}) {
   if (trustedClusterId !== null && !/^[0-9a-f]{64}$/i.test(trustedClusterId)) {
     throw new TypeError(`a cluster id has 64 hexadecimal digits, found '${trustedClusterId}'`);
   }
   await requireEd25519();
   const trusted = trustedClusterId?.toLowerCase() ?? null;
-  return check(bytes, { checkSignatures: true, trusted, onProgress });
+  return check(bytes, { checkSignatures: true, trusted, onProgress, acceptsLocal });
 }
 
 const mergeReport = (second, hasFirstProof) => ({ ...mergeOf(second, hasFirstProof), unconfirmed: unconfirmedOf(second) });
@@ -90,8 +91,10 @@ const SHEET_OR_ANSWER = ['answer', 'sheet'];
 
 // Has a method for each check after the encoding. The methods also collect the data of the report.
 class BundleChecker {
-  constructor(bundle, roster, { checkSignatures, trusted, onProgress }) {
+  constructor(bundle, roster, { checkSignatures, trusted, onProgress, acceptsLocal }) {
     this.bundle = bundle;
+    this.acceptsLocal = acceptsLocal;
+    this.quorum = roster.quorum;
     this.roster = roster;
     this.clusterId = toHex(roster.clusterId);
     this.trusted = trusted;
@@ -144,6 +147,11 @@ class BundleChecker {
     await this.statements.prepare([this.bundle.query]);
     const query = this.statements.get('query_signature', 'the query', 'query', this.bundle.query);
     this.query = query.value;
+    if (this.query.local) {
+      if (!this.acceptsLocal) throw new ProofError('query_signature', 'the query does not verify: undecodable');
+      await this.statements.acceptOnly(onlyMember(this.roster, this.query));
+      this.quorum = 1;
+    }
     this.roundId = query.digest;
     this.panels = await panelsOf(this.roster, this.roundId, this.query);
     this.answers = await Promise.all(this.query.candidates.map(candidateSlot));
@@ -180,7 +188,7 @@ class BundleChecker {
   }
 
   async checkCertificates() {
-    const { quorum } = this.roster;
+    const { quorum } = this;
     const refuse = (detail) => { throw new ProofError('certificates', detail); };
     await this.statements.prepare(this.bundle.slots.flatMap(({ certificate }) => certificate));
     for (const slot of this.bundle.slots) {
@@ -201,7 +209,7 @@ class BundleChecker {
 
   async checkDecisions() {
     const refuse = (detail) => { throw new ProofError('decisions', detail); };
-    const needed = this.roster.quorum;
+    const needed = this.quorum;
     const authors = new Set();
     await this.statements.prepare(this.bundle.decisions);
     for (const envelope of this.bundle.decisions) {
@@ -222,8 +230,9 @@ class BundleChecker {
       refuse(`expected at least ${needed} decisions, found ${authors.size}`);
     }
     this.verdict = decodeVerdict(this.decisions[0].value.verdict);
-    this.passed('decisions', `${authors.size} of ${this.roster.n} nodes signed this verdict, ` +
-        `${needed} needed`);
+    this.passed('decisions', this.query.local
+      ? `a local round: only ${this.roster.nodes[this.decisions[0].author].name} signed this verdict`
+      : `${authors.size} of ${this.roster.n} nodes signed this verdict, ${needed} needed`);
   }
 
   async checkSets() {

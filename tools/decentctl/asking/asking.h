@@ -39,7 +39,7 @@ absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Ros
 void AddMembersOption(CLI::App* command, std::vector<std::string>& members);
 inline constexpr char kMembersFlagHelp[] =
     "Only these members answer and judge, by name or model. Only their providers receive the "
-    "question, but all nodes store it";
+    "question. All nodes store it, unless it goes only to your own node in a shared council";
 
 struct Answered : InquiryResult {
   std::string from{};          // the node that has sent the last proof

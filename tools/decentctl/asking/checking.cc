@@ -42,9 +42,10 @@ ExitCode ObtainConsent(const Context& context, const AskOptions& options, const 
       options.check_id ? "the conversation up to this answer" : "this whole conversation";
   // No line above has the title.
   if (options.quiet) text = Concat("all of \"", TitleOf(checked.messages()), "\"");
-  const std::string notice =
-      Screen::Of(STDERR_FILENO)
-          .Indented(Concat("A check sends ", text, " also to ", models, "."), 0);
+  const std::string notice = Screen::Of(STDERR_FILENO)
+                                 .Indented(Concat("A check sends ", text, " also to ", models, ".",
+                                                  NoteOnOperators(checked.receivers())),
+                                           0);
   const std::string price = EstimatedPrice(setup, check);
   const std::string question =
       Concat("Send it, for ", price.empty() ? "an unknown price" : price, "?");

@@ -86,14 +86,24 @@ Transcript AskedText(const Query& query, Audience receivers) {
   return Transcript::Stored({asked.begin(), asked.end()}, std::move(receivers));
 }
 
+// Earlier releases read any other value than 0 as a choice, which only narrows the receivers.
+constexpr uint8_t kChosenFlag = 1, kLocalFlag = 2;
+
+void WriteStoredAudience(const Audience& audience, ByteWriter& out) {
+  out.U8((audience.chosen ? kChosenFlag : 0) | (audience.local ? kLocalFlag : 0));
+  WriteStoredChoice(audience.members, out);
+}
+
 Audience ReadStoredAudience(ByteReader& in) {
-  const bool chosen = in.U8() != 0;
-  return {ReadStoredChoice(in), chosen};
+  const uint8_t flags = in.U8();
+  return {.members = ReadStoredChoice(in),
+          .chosen = (flags & kChosenFlag) != 0,
+          .local = (flags & kLocalFlag) != 0};
 }
 
 // The user has decided, so a later change of the rule for proposals must not affect this file.
 std::optional<EarlierConversation> DecodeAccepted(ByteReader in) {
-  const absl::StatusOr<CheckedBundle> second = VerifyBundle(in.Raw(in.U64()), nullptr);
+  const absl::StatusOr<CheckedBundle> second = VerifyBundleOrLocal(in.Raw(in.U64()), nullptr);
   if (!second.ok() || !second->aggregate) return std::nullopt;
   EarlierConversation accepted{
       AskedText(second->query, AudienceAfterRound(second->roster, second->query)),
@@ -106,7 +116,9 @@ std::optional<EarlierConversation> DecodeAccepted(ByteReader in) {
 std::optional<EarlierConversation> DecodeStopped(ByteReader in) {
   const std::optional<Query> query = DecodeQuery(ReadLongText(in));
   if (!query) return std::nullopt;
-  EarlierConversation conversation{AskedText(*query, ReadStoredAudience(in))};
+  Audience receivers = ReadStoredAudience(in);
+  receivers.local |= query->local;
+  EarlierConversation conversation{AskedText(*query, std::move(receivers))};
   conversation.is_solo = IsSolo(*query);
   conversation.stopped = conversation.messages().size() - 1;
   const std::string text = ReadLongText(in);
@@ -119,7 +131,7 @@ std::optional<EarlierConversation> DecodeAnswered(const std::string& bytes) {
   if (const auto accepted = AfterChecksum(kAcceptedStart, bytes)) return DecodeAccepted(*accepted);
   std::optional<ByteReader> in = AfterChecksum(kConversationStart, bytes);
   if (!in) {
-    const absl::StatusOr<CheckedBundle> proof = VerifyBundle(bytes, nullptr);
+    const absl::StatusOr<CheckedBundle> proof = VerifyBundleOrLocal(bytes, nullptr);
     if (!proof.ok() || !proof->aggregate) return std::nullopt;
     return ConversationOf(std::make_shared<CheckedBundle>(*proof));
   }
@@ -156,8 +168,7 @@ std::string FindingsToContinue(const RoundReport& report) {
 
 std::string EncodeConversation(const std::vector<ChatMessage>& messages, const Audience& audience) {
   ByteWriter out;
-  out.U8(audience.chosen);
-  WriteStoredChoice(audience.members, out);
+  WriteStoredAudience(audience, out);
   for (const ChatMessage& message : messages) {
     out.String(message.role);
     WriteLongText(message.content, out);
@@ -175,8 +186,7 @@ std::string EncodeStopped(const std::string& body, const Audience& audience,
                           const std::string& text) {
   ByteWriter out;
   WriteLongText(body, out);
-  out.U8(audience.chosen);
-  WriteStoredChoice(audience.members, out);
+  WriteStoredAudience(audience, out);
   WriteLongText(text, out);
   return WithChecksum(kStoppedStart, out);
 }

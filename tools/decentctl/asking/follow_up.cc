@@ -60,7 +60,8 @@ absl::Status CheckSameCouncil(const OnlineSetup& setup, const EarlierConversatio
 
 // The question after a line that names further members.
 std::string QuestionOfConsent(const NewQuery& query) {
-  return Concat("\nAlso send all of \"", TitleOf(query.text()), "\" there?");
+  return Concat(NoteOnOperators(*query.receivers()), "\nAlso send all of \"", TitleOf(query.text()),
+                "\" there?");
 }
 
 // For a follow-up with a choice. The choice is a consent only if the conversation is known.
@@ -229,6 +230,10 @@ std::variant<Answered, ExitCode> FetchRoundOfFlag(const Context& context, Online
   PutSilentNodesLast(setup);
   // The state of a round without a proof is no result of this command.
   return FetchRound({context.err, context.err, context.in, context.invocation}, {}, setup, id);
+}
+
+std::string NoteOnOperators(const Audience& receivers) {
+  return receivers.local ? "\nThe operators of all nodes can then read it." : "";
 }
 
 std::string TitleOf(const std::vector<ChatMessage>& messages) {

@@ -47,4 +47,7 @@ void RememberReview(const Context& context, const AskOptions& options,
                     const std::vector<ChatMessage>& messages,
                     const std::vector<SharedProof>& rounds);
 
+// A further line for a consent that would take a local conversation to other nodes, or empty.
+std::string NoteOnOperators(const Audience& receivers);
+
 }  // namespace decentd

@@ -229,6 +229,7 @@ absl::StatusOr<OnlineSetup> SetUpForReading(const OnlineOptions& options,
 
 void PutSilentNodesLast(OnlineSetup& setup) {
   CouncilClients& clients = setup.clients;
+  if (setup.first_url.empty()) setup.first_url = clients.front()->url();
   const auto first = std::find_if(clients.begin(), clients.end() - 1, [](const auto& client) {
     return !absl::IsDeadlineExceeded(client->GetStatus().status());
   });

@@ -43,6 +43,7 @@ struct OnlineSetup {
   CouncilClients clients;              // at least one
   std::vector<Roster> earlier{};       // earlier_rosters of client.yaml
   std::string roster_file{};           // of `roster`
+  std::string first_url{};             // of the first node, before PutSilentNodesLast
 
   const Roster* trusted() const { return roster ? &*roster : nullptr; }
   // For a stored round: the earlier roster with this id, or else trusted().

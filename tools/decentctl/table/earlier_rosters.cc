@@ -8,6 +8,7 @@
 #include "crypto/signer.h"
 #include "node/codec/peer_codec.h"
 #include "node/config/files.h"
+#include "node/core/candidates.h"
 #include "node/core/limits.h"
 #include "node/proof/bundle.h"
 #include "tools/decentctl/table/ledger.h"
@@ -30,7 +31,10 @@ ModelRoles ModelRolesOf(const AskedCouncil& council) {
 }
 
 // Anybody can invent a roster, so its proofs need more trusted signers than can be faulty.
-bool HasTrustedSigners(const Roster& earlier, const Roster& trusted) {
+// The rounds of one member can be local, and then have one signer.
+bool HasTrustedSigners(const AskedCouncil& council, const Roster& trusted) {
+  const Roster& earlier = council.roster;
+  if (OnlyMember(council.panels(), {})) return false;
   const auto is_known = [&](const RosterNode& node) {
     return trusted.FindKey(node.key).has_value();
   };
@@ -99,7 +103,7 @@ std::vector<AskedCouncil> ReusableCouncils(const LedgerHistory& history,
     if (council.IsSame(present.roster, present.members)) continue;
     const bool is_known =
         std::ranges::count(known, council.roster.cluster_id(), &Roster::cluster_id) > 0;
-    if (!is_known && !HasTrustedSigners(council.roster, present.roster)) continue;
+    if (!is_known && !HasTrustedSigners(council, present.roster)) continue;
     const ModelRoles roles = ModelRolesOf(council);
     council.wider = roles != wanted;
     if (council.wider && reuse == Reuse::kSameModels) continue;

@@ -149,7 +149,7 @@ absl::StatusOr<CheckedBundle> Attempt::Proof(const Roster& roster) const {
   if (!query.ok()) return query.status();
   const auto bytes = ReadFileBytes(Path(".bundle"), limits::kMaxBundleBytes);
   if (!bytes.ok()) return bytes.status();
-  absl::StatusOr<CheckedBundle> proof = VerifyBundle(*bytes, &roster);
+  absl::StatusOr<CheckedBundle> proof = VerifyBundleOrLocal(*bytes, &roster);
   if (proof.ok() && proof->round.digest == Sha256(query->body)) return proof;
   return absl::DataLossError(Path(".bundle") +
                              " is no valid proof of its question; delete it to fetch it again");
@@ -159,7 +159,7 @@ std::vector<CheckedBundle> Attempt::Cancelled(const Roster& roster) const {
   for (std::vector<CheckedBundle> proofs;;) {
     const auto bytes =
         ReadFileBytes(Concat(Path(".cancelled"), proofs.size()), limits::kMaxBundleBytes);
-    auto proof = bytes.ok() ? VerifyBundle(*bytes, &roster) : bytes.status();
+    auto proof = bytes.ok() ? VerifyBundleOrLocal(*bytes, &roster) : bytes.status();
     if (!proof.ok()) return proofs;
     proofs.push_back(*std::move(proof));
   }

@@ -12,6 +12,7 @@
 #include "node/asking/stopped_role.h"
 #include "node/asking/unpriced.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/candidates.h"
 #include "node/core/check.h"
 #include "node/core/nonce_marks.h"
 #include "node/text/text.h"
@@ -77,6 +78,8 @@ std::string WhyNoRoundEnds(const CouncilClients& nodes, const Roster& panels,
       continue;
     }
     if (!status.ok()) return "";
+    const std::optional<NodeIndex> only = OnlyMember(panels, {});
+    if (status->shared && only && panels.node(*only).name == status->name) return "";  // local
     const int needed = status->n - status->f;
     if (status->reachable >= needed) {
       cause = StoppedRoles(*status, panels);
@@ -257,6 +260,10 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     NewQuery row = task.query;
     row.nonce = NonceOfTableRow(MinConfidenceOf(row)) + mark_;
     query = asker.Sign(row);
+    if (IsUnreachable(query.status())) {
+      const FetchFailure silent{FetchFailure::Kind::kUnreachable, query.status()};
+      return Stop{ExitCode::kUnreachable, ExplainFailure(silent, invocation_).second};
+    }
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
   }
@@ -278,9 +285,11 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     const std::lock_guard lock(mutex_);
     warnings_.insert(warning);
   };
+  const bool may_resend = collects && !DecodeQuery(query->body).value().local;
+  const AskedWith collected{*query, /*taken=*/true, may_resend};
   while (true) {
     if (Interruption::Count() > 0) return Stop{ExitCode::kError, "interrupted"};
-    auto result = collects ? WatchToProof(asker.NodesFor(round), round, {*query, /*taken=*/true},
+    auto result = collects ? WatchToProof(asker.NodesFor(round), round, collected,
                                           &task.council->roster, deadline, asking)
                            : asker.Ask(*query, asking);
     if (auto* fetched = std::get_if<FetchedBundle>(&result)) {

@@ -38,7 +38,8 @@ std::vector<CheckedBundle> RecentProofs(const OnlineSetup& setup) {
                if (!rounds.ok()) return rounds.status();
                Proofs proofs;
                for (const RoundSummary& round : *rounds) {
-                 auto proof = VerifyBundle(node.GetBundle(round.id).value_or(""), &*setup.roster);
+                 auto proof =
+                     VerifyBundleOrLocal(node.GetBundle(round.id).value_or(""), &*setup.roster);
                  if (proof.ok()) proofs.push_back(*std::move(proof));
                }
                return proofs;

@@ -101,6 +101,7 @@ std::string TrustInWords(bool authenticated) {
 std::string SignedBy(const CheckedBundle& bundle, const MemberNames& labels) {
   std::vector<std::string> names;
   for (const auto& one : bundle.decisions) names.push_back(bundle.roster.node(one.author()).name);
+  if (bundle.query.local) return Concat("only ", labels.List(names), "; no other node stores it");
   return absl::StrCat(names.size(), " of ", bundle.roster.n(), " nodes (",
                       labels.List(names), "); a proof needs ", bundle.roster.quorum());
 }

@@ -47,6 +47,11 @@ std::string FindingsInProof(const RoundReport& report, const Screen& screen) {
 std::string SignaturesInWords(size_t signers, const Roster& roster, bool authenticated,
                               const Screen& screen) {
   const std::string nodes = Concat(signers, " of ", FormatCount(roster.n(), "node"));
+  if (const std::optional<NodeIndex>& only = roster.only_voter(); only && authenticated) {
+    return screen.Entry("Local: ",
+                        Concat("only the node ", roster.node(*only).name,
+                               " signed and stored this. The council has not decided it."));
+  }
   if (authenticated) return screen.Entry("Valid: ", nodes + " of your council signed this.");
   const std::string words =
       screen.Entry("", Concat("NOT AUTHENTICATED: ", nodes, " of an unknown council signed this."));

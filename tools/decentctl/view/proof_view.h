@@ -10,7 +10,7 @@
 namespace decentd {
 
 // "Valid: 4 of 4 nodes of your council signed this." It begins with "Valid" only if
-// `authenticated`.
+// `authenticated`, and never for the roster of a local round.
 std::string SignaturesInWords(size_t signers, const Roster& roster, bool authenticated,
                               const Screen& screen);
 

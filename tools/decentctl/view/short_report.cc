@@ -205,6 +205,7 @@ std::vector<std::string> AccountOf(const RoundReport& report) {
                            faulty, " faulty"));
   }
   facts.push_back(DescribeBill(report.bill));
+  if (query.local) facts.emplace_back("only on its node");
   if (!report.proof.authenticated) facts.emplace_back("not authenticated");
   return facts;
 }

@@ -319,7 +319,10 @@ class HttpBackend final : public Backend {
       const milliseconds named = setback.named_wait.value_or(milliseconds(0));
       const Clock::time_point until = next.value_or(now + std::min(named, kMaxPause));
       if (named >= kMinShownWait) failure.abstain.detail += WaitInWords(named, until - now);
-      Pause(until, now + named, failure);
+      CallFailure shown = failure;
+      // The calls of other rounds end with this reason, and their abstentions go to the peers.
+      if (call.call.local) shown.abstain.detail = "after a local round";
+      Pause(until, now + named, shown);
     }
     if (!next) return calls_.End(call, std::move(failure));
     HideKeys(failure.abstain);

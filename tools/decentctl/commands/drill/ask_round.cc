@@ -72,7 +72,7 @@ absl::StatusOr<DrillRound> AskQuery(ScratchCouncil& council, const Ed25519Identi
       // One node without a proof must not use up the time of the others.
       const absl::Time deadline = std::max(until, absl::Now() + absl::Seconds(2));
       const auto other =
-          WatchToProof(Only(*node), id, {*query, true}, asker.trusted, deadline, progress);
+          WatchToProof(Only(*node), id, {*query, true, true}, asker.trusted, deadline, progress);
       error.Update(ErrorIn(other));
       const auto* proof = std::get_if<FetchedBundle>(&other);
       if (proof && proof->bundle.verdict != fetched->bundle.verdict) round.end = RoundEnd::kSplit;

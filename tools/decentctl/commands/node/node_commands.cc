@@ -123,6 +123,14 @@ std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& prob
   return text;
 }
 
+// Empty unless questions to only this node's model stay on it.
+std::string PrivacyInWords(const NodeStatus& s) {
+  if (!s.shared || s.answer_provider.empty()) return "";
+  const std::string stays = Concat("a question to only ", PrintableLine(s.name), " stays on its node");
+  if (s.judge_provider.empty() || s.judge_provider == s.answer_provider) return stays;
+  return Concat(stays, ", but its judge at ", PrintableLine(s.judge_provider), " reads tool calls");
+}
+
 std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
                      const std::string& url, const MemberNames& names, const Context& context) {
   const Invocation& invocation = context.invocation;
@@ -139,6 +147,9 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
   for (const auto& [label, provider] : {std::pair("  answers at ", s.answer_provider),
                                         std::pair("  judges at  ", s.judge_provider)}) {
     if (!provider.empty()) absl::StrAppend(&text, label, PrintableLine(provider), "\n");
+  }
+  if (const std::string privacy = PrivacyInWords(s); !privacy.empty()) {
+    text += context.screen.Entry("  solo       ", privacy);
   }
   absl::StrAppend(&text, "  rounds     ", s.rounds_open, " open, ", s.rounds_stored, " stored in ",
                   FormatBytes(s.store_bytes), "\n");
@@ -409,8 +420,10 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     const std::string council = folder.empty() ? "at " + first->url() : PrintableLine(folder);
     const Roster* roster = setup.TrustedFor(s.cluster_id);
     if (roster != nullptr && roster->cluster_id() != s.cluster_id) roster = nullptr;
+    const std::string privacy = PrivacyInWords(s);
     context.out << context.screen.Entry("", Concat("Council ", council, ": ", HealthInWords(s, rows)))
                 << DescribeMemberRows(rows, roster, context.screen)
+                << (privacy.empty() ? "" : context.screen.Entry("Solo       ", privacy))
                 << DescribeToday(*first, PrintableLine(s.name)) << "Dashboard  " << first->url()
                 << "/\n" << DescribeNotes(reached, reports, rows, setup, context);
   }

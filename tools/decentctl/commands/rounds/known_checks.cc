@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "node/client/member_node.h"
 #include "node/client/round_fetch.h"
 #include "node/core/second_pass.h"
 #include "node/report/check_report.h"
@@ -25,6 +26,7 @@ std::optional<CheckedBundle> FetchCheck(const RoundId& id, const OnlineSetup& se
   auto* found = std::get_if<FetchedBundle>(&fetched);
   if (found == nullptr || !found->bundle.authenticated || !IsCheck(found->bundle.query))
     return std::nullopt;
+  if (found->bundle.query.local) return std::nullopt;  // one node could sign it alone
   return std::move(found->bundle);
 }
 
@@ -62,11 +64,16 @@ std::string DescribeKnownChecks(const RoundReport& report, const OnlineSetup& se
       .limit = known_checks::kSearchedRounds,
       .search = std::string(
           Trim(Utf8Prefix(AskedMessages(query).back().content, known_checks::kSearchedBytes)))};
-  const auto found = AskOneOf<FoundRounds>(
-      setup, [&](const CouncilClient& node) { return node.FindRounds(filter); });
+  // The search has words of the question.
+  const absl::StatusOr<CouncilClients> own =
+      query.local ? NodeOfLocalQuery(setup.clients, report.proof.roster, query) : CouncilClients();
+  if (!own.ok()) return "";
+  const auto found =
+      AskInTurn<FoundRounds>(query.local ? *own : setup.clients,
+                             [&](const CouncilClient& node) { return node.FindRounds(filter); });
   if (!found.ok()) return "";  // the key may not list rounds
   std::string text;
-  for (const RoundSummary& round : found->value.rounds) {
+  for (const RoundSummary& round : found->rounds) {
     if (round.ending != "check") continue;
     const std::optional<CheckedBundle> check = known_checks::FetchCheck(round.id, setup);
     if (check && AnswerIdOf(*check) == answer) text += known_checks::EntryOf(*check, screen);

@@ -281,7 +281,12 @@ std::variant<history::SoughtRound, ExitCode> RoundNamedBy(const Context& context
     return history::SoughtRound{proof.round.Hex(), Sha256(proof.verdict.Encode())};
   };
   const LoadedProof loaded = Load(context, {trust, word, "", ""});
-  if (const auto* result = std::get_if<InquiryResult>(&loaded)) return of(*result->proof);
+  if (const auto* result = std::get_if<InquiryResult>(&loaded)) {
+    if (!result->proof->query.local) return of(*result->proof);
+    return context.Fail(ExitCode::kUsage,
+                        "no log lists this round, because it has stayed on one node; "
+                        "use 'decentctl verify'");
+  }
   if (const auto* receipt = std::get_if<CheckedReceipt>(&loaded)) return of(*receipt);
   return std::get<ExitCode>(loaded);
 }

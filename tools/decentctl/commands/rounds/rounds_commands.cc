@@ -140,9 +140,18 @@ absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const Rounds
   return node.FindRounds(filter);
 }
 
+// The words of a search can come from a local round, and a later node can be another operator's.
+absl::Status MaySearch(const OnlineSetup& setup, const CouncilClient& node) {
+  if (node.url() == setup.first_url) return absl::OkStatus();
+  const absl::StatusOr<NodeStatus> status = node.GetStatus();
+  if (!status.ok() || !status->shared) return status.status();
+  return absl::UnavailableError("not searched, because the council has other operators; use --node");
+}
+
 ExitCode List(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto reply = AskOneOf<FoundRounds>(setup, [&](const CouncilClient& client) {
-    return RoundsToList(client, options);
+    const absl::Status allowed = options.search.empty() ? absl::OkStatus() : MaySearch(setup, client);
+    return allowed.ok() ? RoundsToList(client, options) : allowed;
   });
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   const FoundRounds& found = reply->value;

@@ -57,6 +57,7 @@ class Planner {
       if (status.ok()) status = PlanEntry(i, member);
       if (!status.ok()) return status;
     }
+    if (absl::Status status = PlanOwnPeers(); !status.ok()) return status;
     if (absl::Status status = PlanNames(); !status.ok()) return status;
     const absl::StatusOr<NextRoster> next = PlanNextRoster(Target(rules));
     if (!next.ok()) return next.status();
@@ -221,6 +222,39 @@ class Planner {
     if (!keys.ok()) return keys.status();
     joining.http.access_file = AccessFileOf(joining);
     Write(joining.http.access_file, *keys);
+    return absl::OkStatus();
+  }
+
+  // Not from the roster, in which a proposal can give a node's place to another operator.
+  std::optional<PublicKey> KeyInFolder(size_t node) const {
+    const auto planned =
+        std::ranges::find(keys_, site_.Folder(node) / "identity.key", &PlannedKey::path);
+    if (planned != keys_.end()) return planned->identity->public_key();
+    const absl::StatusOr<KeyFileInfo> stored = ReadKeyFileInfo(nodes_[node].config.identity_key);
+    return stored.ok() ? std::optional(stored->public_key) : std::nullopt;
+  }
+
+  // Only adds keys, because the operator can list further nodes.
+  absl::Status PlanOwnPeers() {
+    std::vector<std::optional<PublicKey>> keys;
+    keys.reserve(nodes_.size());
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      keys.push_back(IsRemoved(i) ? std::nullopt : KeyInFolder(i));
+    }
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      std::vector<PublicKey>& own = nodes_[i].config.own_peers;
+      std::vector<std::string> missing;
+      for (const std::optional<PublicKey>& key : keys) {
+        if (!key || key == keys[i] || std::ranges::count(own, *key) > 0) continue;
+        own.push_back(*key);
+        missing.push_back(key->Hex());
+      }
+      if (missing.empty()) continue;
+      absl::StatusOr<std::string> text =
+          WithItems(texts_[i], site_.Config(i), "peers", "own", missing);
+      if (!text.ok()) return text.status();
+      texts_[i] = *std::move(text);
+    }
     return absl::OkStatus();
   }
 

@@ -193,6 +193,7 @@ absl::Status PodRoster::Store(const std::vector<PodMember>& members, const PodCh
   const absl::StatusOr<bool> has_cards = AddNewPods();
   if (!has_cards.ok()) return has_cards.status();
   if (absl::Status status = WriteLists(context); !status.ok()) return status;
+  if (absl::Status status = WriteOwnKeys(); !status.ok()) return status;
   Adapt(members);
   // This error precedes the cards, and so each change.
   if (changes.same_image && UpgradesRoster(wanted_)) {
@@ -230,6 +231,18 @@ absl::Status PodRoster::WriteRosters(const Roster& present) const {
   const absl::StatusOr<Roster> stored = LoadRoster(folder_ / kRosterOfPods);
   if (stored.ok() && stored->cluster_id() == present.cluster_id()) return absl::OkStatus();
   return ReplaceFile(folder_ / kRosterOfPods, RenderRoster(present));
+}
+
+// For peers.own. The cards come from the pods' key files. A stopped pod keeps its line.
+absl::Status PodRoster::WriteOwnKeys() const {
+  const fs::path file = folder_ / "roster/own";
+  std::string text = ReadTextFile(file).value_or("");
+  for (size_t i = 0; i < names_.size(); ++i) {
+    const auto card = ParseCard(ReadTextFile(folder_ / "cards" / NameOfPod(i)).value_or(""));
+    const std::optional<RosterNode> pod = card.ok() ? *card : reports_[i].card;
+    if (pod && text.find(pod->key.Hex()) == std::string::npos) Append(text, pod->key.Hex(), "\n");
+  }
+  return text.empty() ? absl::OkStatus() : ReplaceFile(file, text);
 }
 
 absl::Status PodRoster::WriteLists(const Context& context) const {

@@ -50,6 +50,7 @@ class PodRoster {
   absl::StatusOr<bool> AddNewPods();
   void Adapt(const std::vector<PodMember>& members);
   absl::Status WriteRosters(const Roster& present) const;
+  absl::Status WriteOwnKeys() const;
   absl::Status WriteLists(const Context& context) const;
 
   fs::path folder_;

@@ -144,4 +144,37 @@ absl::StatusOr<std::string> WithSettingOfSection(const std::string& text, const 
                      Concat(section, ":\n  ", key, ": ", YamlScalar(value), "\n"));
 }
 
+absl::StatusOr<std::string> WithItems(const std::string& text, const std::string& file,
+                                      const std::string& section, const std::string& key,
+                                      std::vector<std::string> items) {
+  const absl::StatusOr<YamlValue> document = ParseYaml(text, file);
+  if (!document.ok()) return document.status();
+  const YamlValue* map = ValueOfKey(*document, section);
+  if (map == nullptr || map->keys.empty())
+    return InvalidArgument(file, " has no section ", section);
+  for (std::string& item : items) item = YamlScalar(item);
+  const auto with = [&](size_t at, const auto&... parts) {
+    return std::string(text).insert(at, Concat(parts...));
+  };
+  const YamlValue* list = ValueOfKey(*map, key);
+  if (list == nullptr) {
+    const size_t at = StartOfValue(text, map->keys.back());
+    if (text[StartOfValue(text, *map)] == '{')
+      return with(at, key, ": [", Join(items, ", "), "], ");
+    const std::string line = "\n" + std::string(map->keys.back().column - 1, ' ');
+    return with(at, key, ":", line, "  - ", Join(items, line + "  - "), line);
+  }
+  const size_t start = StartOfValue(text, *list);
+  if (text[start] == '[')
+    return with(start + 1, Join(items, ", "), list->items.empty() ? "" : ", ");
+  if (list->items.empty()) {
+    return InvalidArgument("cannot change ", section, ".", key, " in ", file,
+                           "; write it as a list");
+  }
+  const size_t at = StartOfValue(text, list->items.front());
+  const size_t line = text.rfind('\n', at);
+  const std::string dash = text.substr(line, at - line);
+  return with(at, Join(items, dash), dash);
+}
+
 }  // namespace decentd::up

@@ -31,4 +31,9 @@ absl::StatusOr<std::string> WithSettingOfSection(const std::string& text, const 
                                                  const std::string& section, const std::string& key,
                                                  const std::string& value);
 
+// Adds items to the list `key` of a top-level section, which must have other keys.
+absl::StatusOr<std::string> WithItems(const std::string& text, const std::string& file,
+                                      const std::string& section, const std::string& key,
+                                      std::vector<std::string> items);
+
 }  // namespace decentd::up
