@@ -185,6 +185,7 @@ TEST(NodeConfigFile, ErrorsHaveTheLineAndTheSetting) {
     EXPECT_THAT(ConfigError("peers: {proxy: '" + proxy + "'}\n"),
                 ::testing::AllOf(HasSubstr("peers.proxy"), ::testing::Not(HasSubstr("secret"))));
   }
+  EXPECT_THAT(ConfigError("peers: {listen: 'a:1', own: [alice]}\n"), HasSubstr("peers.own"));
   EXPECT_THAT(ConfigError("models: {answer: {}}\n"),
               HasSubstr("'models.answer.backend'"));
   EXPECT_THAT(ConfigError("models: {answer: {backend: opnai}}\n"),

@@ -315,5 +315,18 @@ TEST(UpSettings, OnlyTheNamedValueChangesInEachLayout) {
   EXPECT_FALSE(WithSetting("m: 1", "f", {"m"}, "k", "new").ok());
 }
 
+TEST(YamlEditTest, AListGetsItemsInItsOwnLayout) {
+  const auto with = [](const std::string& text) {
+    return WithItems(text, "node.yaml", "peers", "own", {"a", "b"}).value_or("error");
+  };
+  EXPECT_EQ(with("peers:\n  listen: x # mine\n"),
+            "peers:\n  own:\n    - a\n    - b\n  listen: x # mine\n");
+  EXPECT_EQ(with("peers: {listen: x}\n"), "peers: {own: [a, b], listen: x}\n");
+  EXPECT_EQ(with("peers:\n  own:\n  - c # mine\n"), "peers:\n  own:\n  - a\n  - b\n  - c # mine\n");
+  EXPECT_EQ(with("peers: {own: [c]}\n"), "peers: {own: [a, b, c]}\n");
+  EXPECT_EQ(with("peers: {own: []}\n"), "peers: {own: [a, b]}\n");
+  EXPECT_EQ(with("peers: {own: c}\n"), "error");
+}
+
 }  // namespace
 }  // namespace decentd::up

@@ -86,12 +86,14 @@ class Cluster:
     """`models`: a FakeModel, or the lines of node.yaml that choose a model for every node.
     `beside`: the parent of the temporary directory. By default it is in memory, if there is room,
     because a slow disk delays nodes. `version`, `rule` and `majority`: of the roster. None is the
-    default of `roster create`, and an older version refuses new questions. `roles`: of each node, as for `init --roles`."""
+    default of `roster create`, and an older version refuses new questions. `roles`: of each node, as for `init --roles`.
+    `shared`: each node has another operator, so none has `peers.own`."""
 
     node_type = Node
 
     def __init__(self, models, n=4, deadlines=None, beside=None, version=None, rule=None,
-                 majority=False, roles=None):
+                 majority=False, roles=None, shared=False):
+        self._shared = shared
         self._roles = roles or ["worker,evaluator"] * n
         self._roster_options = [*(["--rule", rule] if rule else []), *["--majority"] * bool(majority)]
         self._version = version
@@ -130,8 +132,16 @@ class Cluster:
         set_deadlines(self.roster, deadlines)
         for node in self.nodes:
             shutil.copy(self.roster, node.directory / "roster.yaml")
+        if not self._shared:
+            self.set_own_peers()
         decentctl("client", "init", "--dir", self.directory / "client",
                   "--node", self.nodes[0].http, "--roster", self.roster)
+
+    def set_own_peers(self):
+        """Gives all nodes one operator. Call it before the start."""
+        keys = re.findall(r"key: \W?([0-9a-f]{64})", self.roster.read_text())
+        for node in self.nodes:
+            node.configure(peers={"own": json.dumps(keys)})
 
     def let_clients_ask(self):
         """Removes the limits on questions of one client. Call it before the start."""

@@ -5,6 +5,7 @@
 //   ROUND=OTHER  replaces the round's proof with that of another round
 //   new-log      deletes the log, and all cosigned checkpoints of the peers
 //   same-log     the same, but the node rebuilds the log under its old origin
+//   print        writes all keys and values to standard output, and changes nothing
 #include <iostream>
 #include <optional>
 #include <string>
@@ -57,6 +58,11 @@ absl::Status EmptyLog(Store& store) {
 }
 
 absl::Status Edit(Store& store, std::string_view action) {
+  if (action == "print") {
+    return store.Scan("", "", false, [](std::string_view key, std::string_view value) {
+      return static_cast<bool>(std::cout << key << value);
+    });
+  }
   if (action == "new-log") return DeleteLog(store);
   if (action == "same-log") return EmptyLog(store);
   const size_t equals = action.find('=');

@@ -118,6 +118,8 @@ class OldCouncil(Cluster):
         set_deadlines(self.roster, deadlines)
         for node in self.nodes:
             shutil.copy(self.roster, node.directory / "roster.yaml")
+        if self.release is PRESENT:
+            self.set_own_peers()
         self.release.run(
             "client",
             "init",

@@ -11,6 +11,7 @@
 #include "node/runtime/sync/exchange.h"
 #include "storage/mem_store.h"
 #include "tests/proof/bundle_maker.h"
+#include "tests/proof/local_bundle.h"
 
 namespace decentd::testing {
 namespace {
@@ -76,6 +77,25 @@ TEST_F(FrameReaderTest, ARecordComesPartForPartAsItIsAskedFor) {
   const auto inputs = Read(Part(rest));
   ASSERT_TRUE(Is<input::Record>(inputs));
   EXPECT_EQ(std::get<input::Record>(inputs[0]).bundle->round, round_);
+}
+
+TEST(LocalRecordTest, APeersLocalProofIsAFault) {
+  const TestCluster cluster{
+      2, 1, [](std::vector<RosterNode>&, RosterParameters& p) { p = NewRosterParameters(); }};
+  const Envelope query = SignQuery(cluster.client(), cluster.roster().cluster_id(),
+                                   AsLocal(cluster.MakeQuery(), "node-1"));
+  const std::string record =
+      EncodeBundle(MakeLocalBundle(cluster.roster(), query, cluster.signer(1)));
+  ASSERT_TRUE(VerifyBundleOrLocal(record, &cluster.roster()).ok());
+  const RoundId round{Sha256(query.body)};
+  const Verifier verifier(cluster.roster(), Ed25519Scheme());
+  MemStore store;
+  FrameReader reader(verifier, store);
+  reader.ExpectRecord(NodeIndex{1}, round);
+  const auto part = exchange::RecordPart(exchange::WantRecord(round, 0)->want(), record);
+  const std::vector<Input> inputs = reader.Read(NodeIndex{1}, *part).inputs;
+  ASSERT_THAT(inputs, SizeIs(1));
+  EXPECT_EQ(std::get<input::Fault>(inputs[0]).kind, FaultKind::kInvalidRecord);
 }
 
 TEST_F(FrameReaderTest, WhatNobodyAskedForIsNeitherKeptNorVerified) {

@@ -24,6 +24,7 @@ set(sim_sources
   hostile_bytes.cc
   hostile_parts.cc
   late_members.cc
+  local_rounds.cc
   models.cc
   network.cc
   node.cc
@@ -67,6 +68,10 @@ add_test(NAME sim_choice_test COMMAND simulate --focus choice --seeds 100)
 add_test(NAME sim_cancel_test COMMAND simulate --focus cancel --seeds 100)
 add_test(NAME sim_money_test COMMAND simulate --focus money --nodes 4 --seeds 160)
 set_tests_properties(sim_choice_test sim_cancel_test sim_money_test PROPERTIES LABELS sim TIMEOUT 600)
+
+decentd_test(sim_twin_test SOURCES twin_test.cc DEPS sim)
+add_test(NAME sim_local_test COMMAND simulate --liars "offers local rounds" --nodes 4 --seeds 10)
+set_tests_properties(sim_local_test PROPERTIES LABELS sim TIMEOUT 600)
 
 add_test(NAME sim_history_test COMMAND simulate --focus history --seeds 40)
 add_test(NAME sim_history_crashes_test COMMAND simulate --focus history --each-write --seed 1)

@@ -6,6 +6,7 @@
 #include "node/core/limits.h"
 #include "tests/sim/budgets.h"
 #include "tests/sim/cancellations.h"
+#include "tests/sim/local_rounds.h"
 #include "tests/sim/puppets.h"
 
 namespace decentd::sim {
@@ -219,6 +220,7 @@ const std::map<std::string, Make>& Makers() {
       {kRelayStrategy, MakeBadRelays},
       {kCancelStrategy, MakeCancellationForger},
       {kAskingStrategy, MakeGreedyAsker},
+      {kLocalStrategy, MakeLocalOfferer},
       {"divides", MakeDivider},
       {"delivers sometimes", MakeSometimes},
       {"late", MakeLate},

@@ -8,6 +8,7 @@
 #include "tests/sim/cancellations.h"
 #include "tests/sim/checkers.h"
 #include "tests/sim/journal_records.h"
+#include "tests/sim/local_rounds.h"
 
 namespace decentd::sim {
 namespace {
@@ -163,6 +164,7 @@ Checkers MakeCheckers(const World& world, std::vector<Violation>* violations) {
   AddClockCheckers(world, violations, &checkers);
   AddPatienceCheckers(world, violations, &checkers);
   AddStoreCheckers(world, violations, &checkers);
+  AddLocalCheckers(world, violations, &checkers);
   AddPartCheckers(world, violations, &checkers);
   AddPathCheckers(world, violations, &checkers);
   AddWinnerCheckers(world, violations, &checkers);

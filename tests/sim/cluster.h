@@ -20,6 +20,10 @@ class Cluster {
  public:
   // Null: nothing is counted. What is counted for outlives the cluster.
   explicit Cluster(const Plan& plan, SignatureCounts* counts = nullptr);
+  // Has the roster of this node's twin.
+  Cluster(const Plan& plan, NodeIndex only_voter) : Cluster(plan) {
+    roster_ = std::make_unique<const Roster>(roster_->Twin(only_voter));
+  }
 
   const Roster& roster() const { return *roster_; }
   const SignatureScheme& scheme() const { return *scheme_; }

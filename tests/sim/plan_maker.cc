@@ -7,6 +7,7 @@
 #include "tests/sim/adversaries.h"
 #include "tests/sim/budgets.h"
 #include "tests/sim/cancellations.h"
+#include "tests/sim/local_rounds.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/plan_councils.h"
 #include "tests/sim/plan_paths.h"
@@ -149,6 +150,7 @@ void DrawLiars(Random random, const std::vector<int>& nodes, Plan* plan) {
   std::erase(strategies, kPartsStrategy);
   std::erase(strategies, kRelayStrategy);
   std::erase(strategies, kCancelStrategy);
+  std::erase(strategies, kLocalStrategy);
   std::erase(strategies, kAskingStrategy);
   const auto draw = [&] { return strategies[random.Below(strategies.size())]; };
   if (random.Chance(500)) {

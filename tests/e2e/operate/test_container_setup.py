@@ -1,6 +1,7 @@
 """Compose's service `setup` in a root folder of its own. tests/containers runs it with Compose."""
 
 import os
+import re
 import subprocess
 import unittest
 
@@ -44,6 +45,29 @@ class Setup(unittest.TestCase):
     def files(self):
         paths = (self.root / "nodes").rglob("*")
         return {path: path.read_bytes() for path in paths if path.is_file()}
+
+    def test_a_guest_is_no_own_node(self):
+        def keys_in(path):
+            return set(re.findall("[0-9a-f]{64}", path.read_text()))
+
+        self.start(self.create(A, B, C))
+        configs = sorted(self.root.glob("nodes/*/node.yaml"))
+        own = keys_in(configs[0]) | keys_in(configs[1])
+        self.assertEqual(len(own), len(configs))
+        # An earlier release has written no list.
+        for config in configs:
+            config.write_text(re.sub(r"  own:\n(    - .*\n)+", "", config.read_text()))
+        card = self.home.run("init", "--dir", "erin", "--name", "erin", "--witness").stdout
+        with_guest = self.root / "with_guest.yaml"
+        with_guest.write_text(configs[0].with_name("roster.yaml").read_text())
+        self.home.run("roster", "add", card.strip(), "--roster", with_guest)
+        for config in configs:
+            config.with_name("roster.yaml").write_text(with_guest.read_text())
+        self.start(self.create(A, B, C))
+        self.assertIn("name: erin", (self.root / "council/roster.yaml").read_text())
+        for config in configs:
+            self.assertEqual(len(own - keys_in(config)), 1)
+            self.assertLess(keys_in(config), own)
 
     def test_a_withdrawn_model_stays_out(self):
         self.start(self.create("ollama/a", OLLAMA_HOST="127.0.0.1:9"))

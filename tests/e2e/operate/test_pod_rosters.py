@@ -139,6 +139,8 @@ class PodRosters(unittest.TestCase):
         self.assertNotIn(own_key, self.stored())
         self.assertEqual(self.stored().count("name: erin"), 1)
         self.assertIn(other_key, self.stored())
+        own = (self.path / "roster/own").read_text().split()
+        self.assertEqual((len(own), own_key in own, other_key in own), (4, True, False))
         self.plan("a", "d", "e", "f", expect=CONFIGURATION)
 
 
