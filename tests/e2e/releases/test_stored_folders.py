@@ -41,7 +41,7 @@ class Volumes(unittest.TestCase):
     release = WITH_ALLOWANCES
 
     @unittest.skipUnless(stored_volumes.may_set_up(), "this test needs the right to mount a file")
-    def test_setup_restarts_only_the_node_that_has_missed_its_new_key(self):
+    def test_setup_restarts_each_node_once_and_then_only_one_with_a_new_key(self):
         home, pipes, restarted = Home(self), {}, []
         with tarfile.open(stored_volumes.archive_of(self.release)) as archive:
             archive.extractall(home.path)
@@ -63,11 +63,14 @@ class Volumes(unittest.TestCase):
         nodes = threading.Thread(target=restart_on_request)
         nodes.start()
         try:
-            stored_volumes.set_up(home, home.path, stored_volumes.MODELS, **stored_volumes.SETTINGS)
+            # The first run gives each node peers.own.
+            for key in {}, {"ANTHROPIC_API_KEY": "the-third-secret"}:
+                settings = stored_volumes.SETTINGS | key
+                stored_volumes.set_up(home, home.path, stored_volumes.MODELS, **settings)
         finally:
             has_ended.set()
             nodes.join()
-        self.assertEqual(restarted, [stored_volumes.OUTDATED])
+        self.assertEqual(restarted, [*stored_volumes.NODES, stored_volumes.OUTDATED])
 
 
 class PapersRunWithLimitedKeys(PapersRun):
