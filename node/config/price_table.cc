@@ -317,7 +317,7 @@ const PriceTable& ListPrices() {
     {"xai", "grok-build-latest", {4, 12, 0.6, 4, 200000, 0}},
   };
   // clang-format on
-  static constexpr PriceTable kTable{"2027-01-04", "genai-prices 0.4.2 and litellm 1.116.0", kRows};
+  static constexpr PriceTable kTable{"2027-01-05", "genai-prices 0.4.2 and litellm 1.116.0", kRows};
   return kTable;
 }
 
