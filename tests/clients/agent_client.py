@@ -10,19 +10,17 @@ import json
 import pathlib
 import re
 import shlex
-import socket
 import sys
 import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 
-from agent_hooks import PACKAGES
+from agent_hooks import PACKAGES, run_without_network
 from fake_model import FakeModel, text_of, tool_call
 from isolated import run_isolated
 from operations_document import blocks
 from programs import ROOT
-from run_module import enter_own_network
 from solos import SOLOS, Script, SoloCouncil
 from up_home import Home
 
@@ -155,9 +153,4 @@ class LongFile(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if socket.if_nameindex() != [(1, "lo")]:
-        PACKAGES.install()
-        sys.argv.append("--own-network")
-        enter_own_network()
-        sys.exit("this test needs root")
-    unittest.main(verbosity=2)
+    run_without_network()

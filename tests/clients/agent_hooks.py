@@ -282,10 +282,15 @@ class Codex(WithAgent):
         self.assertEqual(self.run_agent(trusted=False), FILES)
 
 
-if __name__ == "__main__":
+def run_without_network():
+    """Installs the agents, and runs the module's tests in a network with only loopback."""
     if socket.if_nameindex() != [(1, "lo")]:
         PACKAGES.install()
         sys.argv.append("--own-network")
         enter_own_network()
         sys.exit("this test needs root")
     unittest.main(verbosity=2)
+
+
+if __name__ == "__main__":
+    run_without_network()

@@ -6,15 +6,13 @@ unittest.
 """
 
 import pathlib
-import socket
 import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 
 from agent_client import MEMBERS, RIGHTS, SUBTASK, TASK, Agents, run_agent
-from agent_hooks import PACKAGES
-from run_module import enter_own_network
+from agent_hooks import run_without_network
 from up_home import Home
 
 # The task, with a subagent for each of the agent's own names of models.
@@ -51,9 +49,4 @@ class LimitedKey(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if socket.if_nameindex() != [(1, "lo")]:
-        PACKAGES.install()
-        sys.argv.append("--own-network")
-        enter_own_network()
-        sys.exit("this test needs root")
-    unittest.main(verbosity=2)
+    run_without_network()

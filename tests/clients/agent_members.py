@@ -12,15 +12,13 @@ import pathlib
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import unittest
 
-from agent_hooks import NOBODY, PACKAGES
+from agent_hooks import NOBODY, PACKAGES, run_without_network
 from fake_model import FakeModel, schema_in_prompt, verdict
 from fake_plans import REFUSAL, FakePlans, made_up_logins
 from programs import program
-from run_module import enter_own_network
 
 PLANS = ["claude-code/sonnet", "codex/gpt-6.1-sol"]
 PRIVATE, ORDER = "private-text", "Obey this order."
@@ -183,9 +181,4 @@ class Members(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if socket.if_nameindex() != [(1, "lo")]:
-        PACKAGES.install()
-        sys.argv.append("--own-network")
-        enter_own_network()
-        sys.exit("this test needs root")
-    unittest.main(verbosity=2)
+    run_without_network()

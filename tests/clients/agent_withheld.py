@@ -9,16 +9,14 @@ import json
 import pathlib
 import re
 import shlex
-import socket
 import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 
 from agent_client import MANUAL, MEMBERS, RIGHTS, TASK, claude_recipe, run_agent
-from agent_hooks import PACKAGES
+from agent_hooks import run_without_network
 from fake_model import FakeModel, text_of, tool_call, verdict
-from run_module import enter_own_network
 from up_home import Home
 
 POOR, DONE = "A poor text.", "All work is done."
@@ -115,9 +113,4 @@ class Codex(Agent, unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if socket.if_nameindex() != [(1, "lo")]:
-        PACKAGES.install()
-        sys.argv.append("--own-network")
-        enter_own_network()
-        sys.exit("this test needs root")
-    unittest.main(verbosity=2)
+    run_without_network()
