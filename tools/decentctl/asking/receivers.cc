@@ -209,7 +209,7 @@ absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Ro
         PrintableLine(Concat(job.text, " was not sent to ", ListOfModels(change.further), ": ",
                              obstacle, ". To send it there, add ", flag)));
   }
-  if (context.screen.terminal && lasting.HasDeclined(change.further)) return admitted;
+  if (lasting.HasDeclined(change.further)) return admitted;
   context.Warn(PrintableLine(Concat("leaving out ", ListOfModels(change.further), ", where ",
                                     job.text, " has not gone before; to ask all members, add ",
                                     flag, job.is_trial ? "" : " once")));

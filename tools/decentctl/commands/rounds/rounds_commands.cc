@@ -205,7 +205,9 @@ ExitCode UnfinishedCode(const RoundSummary& round) {
 ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
                         const RoundSummary& round, const Roster* roster) {
   if (options.json) {
-    context.out << DumpJson(ToJson(round, roster));
+    Json json = ToJson(round, roster);
+    json["round_id"] = round.id.Hex();  // as for a finished round
+    context.out << DumpJson(json);
   } else if (round.state == RoundState::kUndecided) {
     context.out
         << "State      abandoned without a decision (reported by one node, without a proof)\n"
