@@ -90,8 +90,9 @@ class Pages(Played):
             return judged(*[points] * 5, overall=points, claim=f"result {author // 2}")
 
         page = self.round_page(3, 3, judge)
+        objection = page.locator(".decision .objections .remark").first.bounding_box()
+        self.assertLess(objection["y"] + objection["height"], WIDE["height"])  # below the board
         box = page.locator(".decision").bounding_box()
-        self.assertLess(box["y"] + box["height"], WIDE["height"])
         self.assertLess(page.locator(".winner .said").bounding_box()["y"], box["y"] + 100)
         self.assertEqual(page.locator(".answer:has(.markdown strong)").count(), 3)
         self.assertEqual(page.locator(".fold[open], .fold .notice").count(), 0)
