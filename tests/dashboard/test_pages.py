@@ -22,6 +22,7 @@ def event(seq, kind, **fields):
 
 class Pages(PagesTest):
     # Under members_first, the lot would decide whether the round with a faulty judge is contested.
+    rule = "guarded_duels"
 
     @classmethod
     def ask_all(cls):
@@ -76,7 +77,7 @@ class Pages(PagesTest):
         rules = page.get_by_role("table", name="The winner of each rule")
         rules.wait_for()
         self.assertEqual(rules.get_by_role("rowheader").count(), 10)
-        row(page, "members first rule of this round").wait_for()
+        row(page, "guarded duels rule of this round").wait_for()
         signed = page.get_by_role("table", name="Signers of the decision")
         self.assertGreaterEqual(signed.get_by_role("rowheader").count(), 3)
         self.assertIn("enough, without waiting for the others", signed.inner_text())

@@ -25,6 +25,7 @@ if(TARGET decentd AND TARGET decentctl)
   decentd_e2e_test(http_description 30)
   decentd_e2e_test(judge 6)
   decentd_e2e_test(kill_loop 50)
+  decentd_e2e_test(local_beside_release 10)
   decentd_e2e_test(local_solo 40)
   decentd_e2e_test(lost_database 30)
   decentd_e2e_test(operations_document 15)
@@ -72,5 +73,6 @@ if(TARGET decentd AND TARGET decentctl)
                        e2e_return_beside_release e2e_review_release e2e_check_beside_release
                        e2e_members_beside_release e2e_solo_beside_release e2e_tables_of_release
                        e2e_faulty_beside_release e2e_withheld_beside_release e2e_same_day
-                       e2e_late_judges_beside_release e2e_interface PROPERTIES LABELS previous)
+                       e2e_late_judges_beside_release e2e_local_beside_release e2e_interface
+                       PROPERTIES LABELS previous)
 endif()

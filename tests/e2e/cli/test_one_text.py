@@ -102,8 +102,9 @@ class Cast(Actors):
 
 
 def without_figures(words):
-    """Two runs differ in their ids, times and counters."""
-    return FIGURE.sub("#", " ".join(words)).split()
+    """Two runs differ in their ids, times and counters, and in who has signed first."""
+    text = re.sub(r"(Signed \d of \d nodes) \(.*?\)", r"\1", " ".join(words))
+    return FIGURE.sub("#", text).split()
 
 
 class WithBoth(unittest.TestCase):

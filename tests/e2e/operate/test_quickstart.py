@@ -114,7 +114,8 @@ class Quickstart(WithScript):
         (proof,) = re.findall(r"~/(\S+)", screen)
         home.run("verify", *home.path.glob(proof))
         steps = re.findall(r"(?m)^.{12}((?:export|decentctl) .*)", shown.raw.partition("── ")[0])
-        steps = [step.strip() for step in (steps[-1], steps[0], steps[-2])]  # PATH, ask and stop
+        steps = [next(step.strip() for step in steps if part in step)
+                 for part in ("export PATH", "decentctl ask", "decentctl down")]
         subprocess.run(["bash", "-ec", "\n".join(steps)], env=home.variables, check=True,
                        stdin=subprocess.DEVNULL, capture_output=True)
         self.assertEqual(home.daemons(), set())
