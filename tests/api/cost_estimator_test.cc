@@ -31,8 +31,8 @@ class CostEstimatorTest : public RoutesFixture {
     }
     return options;
   }
-  std::vector<CostEstimate> Estimate(size_t bytes, bool only_judge = false) {
-    return access_.costs->Estimate(cluster_.roster(), bytes, only_judge);
+  std::vector<CostEstimate> Estimate(size_t bytes, std::optional<Phase> only = {}) {
+    return access_.costs->Estimate(cluster_.roster(), bytes, only);
   }
 };
 
@@ -55,7 +55,7 @@ TEST_F(CostEstimatorTest, AnEqualQuestionCostsTheSame) {
   EXPECT_NEAR(*estimates[0].cost.usd, 0.2, 1e-9);
   // The three most expensive members.
   EXPECT_NEAR(*estimates[1].cost.usd, 0.18, 1e-9);
-  EXPECT_NEAR(*Estimate(AddRound(Priced()), /*only_judge=*/true)[0].cost.usd, 0.1, 1e-9);
+  EXPECT_NEAR(*Estimate(AddRound(Priced()), Phase::kSheet)[0].cost.usd, 0.1, 1e-9);
 }
 
 TEST_F(CostEstimatorTest, ALongerQuestionNeedsLongerPromptsButNotLongerAnswers) {

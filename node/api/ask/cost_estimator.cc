@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "node/api/ask/guard_warnings.h"
 #include "node/asking/council_models.h"
 #include "node/codec/peer_codec.h"
 #include "node/council/rounds_with_costs.h"
@@ -89,17 +90,24 @@ std::vector<spending::MemberRecord> CostEstimator::PanelOf(const Roster& roster,
   return panel;
 }
 
+std::optional<Phase> OnlyPaidPhase(const Query& query) {
+  if (!query.candidates.empty()) return Phase::kSheet;
+  const bool is_one_text = query.members.size() == 1 && query.judges_optional &&
+                           !query.judge_harm && !query.parent && !AcceptsCalls(query.offer);
+  return is_one_text ? std::optional(Phase::kAnswer) : std::nullopt;
+}
+
 std::vector<CostEstimate> CostEstimator::Forecast(const Roster& roster, size_t question_bytes,
-                                                  bool only_judge,
+                                                  std::optional<Phase> only,
                                                   const std::vector<uint32_t>& committees,
                                                   spending::Asked::Choice choice) const {
   const spending::Question question{TokensOfBytes(question_bytes),
-                                    only_judge ? 0 : roster.panel_size(Phase::kAnswer)};
+                                    only == Phase::kSheet ? 0 : roster.panel_size(Phase::kAnswer)};
   std::vector<CostEstimate> estimates;
   estimates.reserve(committees.size());
   for (const uint32_t committee : committees) estimates.push_back({committee, {0.0, 0.0}});
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
-    if (only_judge && phase == Phase::kAnswer) continue;
+    if (only && phase != only) continue;
     const std::vector<spending::MemberRecord> panel = PanelOf(roster, phase);
     const auto add = [&](Cost& sum, const std::vector<spending::MemberRecord>& of, int members) {
       const Cost cost = spending::Forecast(of, phase, question, {members, choice});
@@ -123,13 +131,12 @@ std::vector<CostEstimate> CostEstimator::Forecast(const Roster& roster, size_t q
 }
 
 std::vector<CostEstimate> CostEstimator::Estimate(const Roster& roster, size_t question_bytes,
-                                                  bool only_judge) {
+                                                  std::optional<Phase> only) {
   std::vector<uint32_t> committees = {0};
   for (uint32_t size = LargestCommittee(roster); size > 0; --size) committees.push_back(size);
   const std::lock_guard lock(mutex_);
   ReadRecent();
-  return Forecast(roster, question_bytes, only_judge, committees,
-                  spending::Asked::Choice::kDearest);
+  return Forecast(roster, question_bytes, only, committees, spending::Asked::Choice::kDearest);
 }
 
 std::map<std::string, Cost> CostEstimator::OfSolos(const Roster& roster, size_t question_bytes) {
@@ -160,7 +167,7 @@ spending::Amount CostEstimator::ToReserve(const Roster& roster, const Query& que
   const Roster asked = roster.Chosen(query.members);
   // A client can cancel each round before a paid model has shown its prices.
   const Cost cost =
-      Forecast(asked, QuestionBytes(query, body, &asked), !query.candidates.empty(),
+      Forecast(asked, QuestionBytes(query, body, &asked), OnlyPaidPhase(query),
                {query.committee}, spending::Asked::Choice::kPaid)
           .front()
           .cost;

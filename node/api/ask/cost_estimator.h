@@ -21,6 +21,9 @@
 
 namespace decentd {
 
+// No value if the question can need both answers and judges.
+std::optional<Phase> OnlyPaidPhase(const Query& query);
+
 // Thread-safe. It reads the store and verifies new rounds, so it is for workers.
 class CostEstimator {
  public:
@@ -32,8 +35,9 @@ class CostEstimator {
       : council_(council), proofs_(proofs), prices_of_(std::move(prices_of)) {}
 
   // For the whole council and then for each committee, largest first. `question_bytes`: the size of
-  // the encoded Query. `only_judge`: the question has candidates.
-  std::vector<CostEstimate> Estimate(const Roster& roster, size_t question_bytes, bool only_judge);
+  // the encoded Query. `only`: as OnlyPaidPhase.
+  std::vector<CostEstimate> Estimate(const Roster& roster, size_t question_bytes,
+                                     std::optional<Phase> only);
 
   // For each worker, by its name: the cost of its answer alone, which no judge reads.
   std::map<std::string, Cost> OfSolos(const Roster& roster, size_t question_bytes);
@@ -59,7 +63,8 @@ class CostEstimator {
   Round ReadRound(const RoundId& id);
   void ReadRecent();
   std::vector<spending::MemberRecord> PanelOf(const Roster& roster, Phase phase) const;
-  std::vector<CostEstimate> Forecast(const Roster& roster, size_t question_bytes, bool only_judge,
+  std::vector<CostEstimate> Forecast(const Roster& roster, size_t question_bytes,
+                                     std::optional<Phase> only,
                                      const std::vector<uint32_t>& committees,
                                      spending::Asked::Choice choice) const;
 

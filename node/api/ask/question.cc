@@ -334,7 +334,7 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   if (step.limits.any() || HasBudget(limits)) {
     const Roster asked = roster.Chosen(query.asked());
     const std::vector<CostEstimate> estimates = access.costs->Estimate(
-        asked, QuestionBytes(query, EncodeBody(query), &asked), !query.candidates.empty());
+        asked, QuestionBytes(query, EncodeBody(query), &asked), OnlyPaidPhase(query));
     const CostLimits left = AsCostLimits(access.budgets->Left(KeyOfClient(client, limits)));
     if (const auto overrun = step.Afford(estimates, &roster, left)) {
       return Reject(done, {.message = overrun->message,

@@ -80,8 +80,8 @@ absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Ver
   absl::Status added = access.budgets->Add(key, round, forecast, worst);
   if (!absl::IsResourceExhausted(added)) return added;
   const Roster asked = roster.Chosen(query->members);
-  const std::vector<CostEstimate> estimates = access.costs->Estimate(
-      asked, QuestionBytes(*query, body, &asked), !query->candidates.empty());
+  const std::vector<CostEstimate> estimates =
+      access.costs->Estimate(asked, QuestionBytes(*query, body, &asked), OnlyPaidPhase(*query));
   const bool by_tokens = access.budgets->Left(key).tokens == 0;
   return absl::ResourceExhaustedError(
       Concat(MessageOf(added), NoteOnMostExpensive(estimates.front().members, by_tokens)));

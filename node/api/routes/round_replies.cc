@@ -330,7 +330,10 @@ void RoundReplies::Estimates(const Call& call) const {
   if (chosen.ok()) chosen = query.Address(&roster);
   if (!chosen.ok()) return call.exchange->Reply(ErrorReply(ChoiceError(chosen)));
   const Roster asked = roster.Chosen(query.asked());
-  const std::vector<CostEstimate> estimates = access_.costs->Estimate(asked, *bytes, only_judge);
+  std::optional<Phase> only;
+  if (query.asked().size() == 1) only = Phase::kAnswer;
+  if (only_judge) only = Phase::kSheet;
+  const std::vector<CostEstimate> estimates = access_.costs->Estimate(asked, *bytes, only);
   const auto list_of = [](const MemberCosts& costs) {
     Json list = Json::array();
     for (const auto& [name, cost] : costs) {

@@ -42,10 +42,12 @@ class Cost(SharedCluster):
         path = "/v1/estimates?question_bytes=100"
         solos = self.cluster.call("GET", path, **authorized(KEY))[2]["solos"]
         self.assertEqual([one["agent"] for one in solos], [one.name for one in self.cluster.nodes])
-        judged = self.cluster.call("GET", f"{path}&members=bob", **authorized(KEY))[2]
-        self.assertEqual(judged["solos"], [solos[1]])
+        alone = self.cluster.call("GET", f"{path}&members=bob", **authorized(KEY))[2]
+        self.assertEqual(alone["solos"], [solos[1]])
         self.assertGreater(solos[1]["cost_usd"], 0)
-        self.assertLess(solos[1]["cost_usd"], judged["data"][0]["cost_usd"])
+        spent = self.chat(members=["bob"])[2]["decent"]["cost_usd"]
+        self.assertLess(alone["data"][0]["cost_usd"], 3 * spent)
+        self.assertEqual(self.chat(members=["bob"], max_cost_usd=3 * spent)[0], 200)
 
     def test_a_limit_reduces_the_committee(self):
         status, _, reply = self.chat()

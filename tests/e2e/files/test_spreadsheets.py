@@ -250,9 +250,7 @@ class Spreadsheets(unittest.TestCase):
         shares = [(one["precision"]["value"], one["recall"]["value"]) for one in used]
         self.assertEqual(shares, [(0.5, 1), (1, 0.5)])
         self.assertEqual(unused, {"label": "3", "precision": None, "recall": None})
-        plain, details = decentctl(*command).stdout, decentctl(*command, "--details").stdout
-        self.assertTrue(details.startswith(plain))
-        self.assertRegex(details[len(plain) :], r"(?s)high +66\.7.*\n +1 +50\.0")
+        self.assertRegex(decentctl(*command).stdout, r"(?s)high +66\.7.*\n +1 +50\.0")
 
     def test_each_name_of_a_column_works(self):
         for name in 'If "Other", explain', "a\nb", "size {cm}", "{x}", "a}", "a.b", '"a": 1':

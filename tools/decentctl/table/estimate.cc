@@ -125,6 +125,18 @@ struct Estimator {
     return options.base.judges_optional && asked >= roster.min_equal_answers();
   }
 
+  // One member judges its own text only if a minimum asks for a verdict.
+  bool is_one_call() const {
+    return options.base.asked().size() == 1 &&
+           (options.base.judges_optional ||
+            ParseMinConfidence(options.min_confidence) < ConfidenceLevel::kLow);
+  }
+
+  double JudgedShare(const Scenario& scenario) const {
+    if (is_one_call()) return 0;
+    return may_skip_judges() ? scenario.judged : 1;
+  }
+
   double SecondRounds(const Scenario& scenario) const {
     if (options.base.policy.empty()) return 0;
     return options.base.policy == kMergeModelName ? scenario.habits : scenario.judged;
@@ -133,7 +145,7 @@ struct Estimator {
   Cost Of(const Scenario& scenario) const {
     const Cost answers = OfPhase(scenario, Phase::kAnswer);
     const Cost sheets = OfPhase(scenario, Phase::kSheet);
-    const double judged = may_skip_judges() ? scenario.judged : 1;
+    const double judged = JudgedShare(scenario);
     const auto sum = [&](std::optional<double> Cost::*unit) -> std::optional<double> {
       if (!(answers.*unit) || !(sheets.*unit)) return std::nullopt;
       return (1 + SecondRounds(scenario)) * (*(answers.*unit) + judged * *(sheets.*unit));
@@ -152,9 +164,15 @@ CostRange EstimateQuestion(const Roster& roster, const QuestionOptions& options,
   const auto is_measured = [&](Phase phase) {
     return std::ranges::all_of(RecordsOfPanel(roster, phase, recent), spending::IsMeasured);
   };
-  return {estimator.Of(kLowCase),      estimator.Of(kUsualCase),
-          estimator.Of(kHighCase),     only_reading.OfPhase(kLowCase, Phase::kAnswer),
-          estimator.may_skip_judges(), is_measured(Phase::kAnswer) && is_measured(Phase::kSheet)};
+  const bool has_judges = !estimator.is_one_call();
+  return {.low = estimator.Of(kLowCase),
+          .usual = estimator.Of(kUsualCase),
+          .high = estimator.Of(kHighCase),
+          .reading = only_reading.OfPhase(kLowCase, Phase::kAnswer),
+          .has_judges = has_judges,
+          .may_skip_judges = has_judges && estimator.may_skip_judges(),
+          .includes_thinking =
+              is_measured(Phase::kAnswer) && (!has_judges || is_measured(Phase::kSheet))};
 }
 
 }  // namespace decentd::evaluation

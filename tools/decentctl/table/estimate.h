@@ -19,6 +19,7 @@ struct CostRange {
   Cost usual{};
   Cost high{};     // long answers that all need judges
   Cost reading{};  // the least that the answering models need
+  bool has_judges = true;
   bool may_skip_judges = false;
   bool includes_thinking = false;  // a recent round has measured each member
 };

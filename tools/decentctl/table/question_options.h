@@ -28,6 +28,7 @@ struct QuestionOptions {
   std::string prompt{};  // if set, it replaces the columns of the question
   AnswerForm form{};
   std::optional<std::string> instruction{};  // follows each question; the default fits the grading
+  std::string min_confidence{};
   ToolPolicy tool_policy{};
   NewQuery base{};  // the settings and the choice of all queries
   size_t max_query_bytes = limits::kMaxQueryBytes;

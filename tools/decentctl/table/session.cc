@@ -93,8 +93,8 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   if (recent.empty()) each = {};  // list prices do not show whether the members report costs
   run.budget().Expect(each, estimates->front().members);
   const size_t rounds = count * (options.base.policy == kMergeModelName ? 2 : 1);
-  const size_t calls =
-      rounds * (roster.panel_size(Phase::kAnswer) + roster.panel_size(Phase::kSheet));
+  const int judges = range.has_judges ? roster.panel_size(Phase::kSheet) : 0;
+  const size_t calls = rounds * (roster.panel_size(Phase::kAnswer) + judges);
   if (options.estimate && options.json) {
     Json json = {{"stored", run.stored()}, {"remaining", count}, {"model_calls", calls}};
     json.update(TotalAsJson(range.usual, count));
@@ -111,7 +111,7 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
       << options.state << ".\nExpected: " << bound << calls << " model calls, "
       << TotalInWords(range.usual, count, has_plan) << ".\n";
-  if (options.form.fixed()) {
+  if (options.form.fixed() && range.has_judges) {
     out << (range.may_skip_judges
                 ? "Equal answers need no judges, and then cost less.\n"
                 : "Equal answers need judges too, with these members and options.\n");

@@ -9,7 +9,7 @@
 namespace decentd::evaluation {
 
 struct BatchOptions : SessionOptions {
-  std::string out, schema, min_confidence;
+  std::string out, schema;
   size_t limit = 0;  // 0 if the run has all rows
   size_t sample = 100;
   bool excel = false, details = false, decisions = false;
