@@ -105,7 +105,7 @@ class WithModels(unittest.TestCase):
 
 class RealModels(WithModels):
     def test_the_run_needs_consent_and_pays_each_round_once(self):
-        self.assertRegex(self.run_paper(expect=1), r"16 model calls.* [0-9.]+ USD")
+        self.assertRegex(self.run_paper(expect=1), r"16 model calls.* \$[0-9.]+")
         self.assertEqual(self.calls(), 0)
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)

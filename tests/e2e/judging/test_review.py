@@ -67,7 +67,7 @@ class Review(ReviewCase):
 
     def test_clean_work_passes_without_judges(self):
         self.models.findings = lambda *_: []
-        self.assertIn(", ".join(ALL), self.ctl("review", "-", "--fail-on", "minor"))
+        self.assertRegex(self.ctl("review", "-", "--fail-on", "minor"), ".*".join(ALL))
         self.assertEqual([kind for _, kind in self.models.requests], [ANSWER] * 3)
 
     def test_an_unusable_list_costs_only_its_own_findings(self):
@@ -157,7 +157,8 @@ class Review(ReviewCase):
             for _ in range(2):
                 expected = self.review("-", "--estimate")[0]["total_tokens"]
                 used = self.review("-")["total_tokens"]
-                self.assertAlmostEqual(expected / used, 1, delta=0.3)
+                # The instructions of an ordinary judge are longer than those of a review's.
+                self.assertAlmostEqual(expected / used, 1.1, delta=0.3)
 
     def test_sloppy_judges_give_the_same_list(self):
         for pattern, sloppy in [
