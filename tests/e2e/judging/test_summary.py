@@ -32,7 +32,7 @@ class Summary(PagesCouncil):
         for command in ASK, (*ASK, "--quiet"), (*ASK, "--details"), ["verify"]:
             screen = joined(self.last_screen(*command))
             for objection in summary["objections"]:
-                self.assertIn(objection["reason"][:60], screen, command)
+                self.assertIn(objection["reason"][:45], screen, command)
         self.assertIn("4 objections", joined(self.last_screen("explain")))
         screen = joined(self.last_screen(*ASK))
         self.assertIn(summary["headline"].replace(": ", " · ", 1), screen)

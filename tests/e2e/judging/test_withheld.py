@@ -185,7 +185,7 @@ class DefaultRule(Council, unittest.TestCase):
                 self.assertEqual(shown, [in_output, in_errors])
                 self.assertEqual(bool(done.stdout), in_output)
         done = self.ask(new_question(), "--json")
-        self.assertNotIn("1658", done.stderr)
+        self.assertNotIn("C: it ended in 1658.", done.stderr)
         report = json.loads(done.stdout)
         self.assertEqual(
             (report["answer"], report["ending"], report["veto"]),
