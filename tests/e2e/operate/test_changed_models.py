@@ -59,17 +59,17 @@ class ChangedModels(unittest.TestCase):
             return [get(f"{url}/chat/completions", None, body)[0] for body in bodies]
 
         def listed():
-            return re.findall(r'"id": ?"decent:([^"]+)', get(f"{url}/models")[2])
+            return re.findall(r'"id": ?"decent-solo:([^"]+)', get(f"{url}/models")[2])
 
-        self.assertEqual(listed(), ["alice", "llama:latest"])
-        self.assertEqual(statuses("llama", "ollama/llama", *listed()), [200] * 4)
+        self.assertEqual(listed(), ["llama:latest"])
+        self.assertEqual(statuses("alice", "llama", "ollama/llama", *listed()), [200] * 4)
         self.assertEqual(home.up("--add", "ollama/llama")["roster_epoch"], 1)
         for wrong in ["--remove", "llama"], ["--remove", "gpt"], ["scripted", "--add", "scripted"]:
             home.run("up", *wrong, expect=USAGE)
         home.up("--remove", "llama", "--add", "openai/llama", "--no-test")
         self.assertEqual(statuses("alice", "llama", "llama:latest"), [400] * 3)
         self.assertEqual(home.servers[0].requests, [])
-        self.assertEqual(statuses("openai/llama", *listed()), [200] * 3)
+        self.assertEqual(statuses("openai/llama", "erin", *listed()), [200] * 3)
         home.up("openai/llama", "--no-test", OPENAI_BASE_URL=self.local.url_of(0))
         self.assertEqual(statuses("erin", "openai/llama", "llama@openai"), [400] * 3)
         self.assertEqual(self.local.requests, [])

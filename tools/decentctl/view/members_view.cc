@@ -64,12 +64,12 @@ std::string Time(const Json& row, const char* name) {
   return *ms > 86'400'000 ? ">1 day" : DurationText(absl::Milliseconds(static_cast<int64_t>(*ms)));
 }
 
-std::string Money(const Json& row) {
+std::string Money(const Json& row, bool has_plan) {
   const Json& usd = ValueAt(row, {"cost_usd"});
   const bool partial = Number(row, "unpriced_calls") > 0;
   const double value = usd.is_number() ? usd.get<double>() : -1;
   if (value < 0 || (partial && value == 0)) return "unknown";
-  if (value == 0) return IsPlanModel(TextAt(row, {"model"})) ? "in your plan" : "$0";
+  if (value == 0) return has_plan ? "in your plan" : "$0";
   return (partial ? Symbol("≥", ">=") : "") + FormatUsd(value);
 }
 
@@ -90,7 +90,7 @@ std::string Costs(const Json& rows, size_t width) {
   for (const Json& row : rows) {
     former |= ValueAt(row, {"current"}) != true;
     costs.Add({Label(row, 34), Concat(Number(row, "rounds")), Time(row, "mean_answer_ms"),
-               Tokens(row), Money(row)});
+               Tokens(row), Money(row, IsPlanModel(TextAt(row, {"model"})))});
   }
   return Concat(costs.Folded(0, width), former ? "* an earlier model or member\n" : "");
 }
@@ -128,14 +128,14 @@ std::string Tables(const Json& rows, const Screen& screen) {
 // Names each kind of cost that the sum lacks.
 std::string Total(const Json& reply, size_t width) {
   const Json& total = ValueAt(reply, {"total"});
-  std::string text = Concat("Total cost: ", Money(total), ". Tokens: ", Tokens(total), ".");
-  if (const uint64_t count = Number(total, "unpriced_calls"); count > 0) {
-    Append(text, " The price of ", FormatCount(count, "call"), " is unknown.");
-  }
   bool late = false, plan = false;
   for (const Json& row : ItemsAt(reply, {"data"})) {
     late |= Number(row, "missing") + Number(row, "not_needed") > 0;
     plan |= IsPlanModel(TextAt(row, {"model"}));
+  }
+  std::string text = Concat("Total cost: ", Money(total, plan), ". Tokens: ", Tokens(total), ".");
+  if (const uint64_t count = Number(total, "unpriced_calls"); count > 0) {
+    Append(text, " The price of ", FormatCount(count, "call"), " is unknown.");
   }
   if (late) text += " Calls that a round did not wait for are not included.";
   if (plan) text += " The fee of your plan is not included.";
