@@ -84,6 +84,18 @@ class Linters(ProjectTest):
         self.write("ruff.toml", (ROOT / "ruff.toml").read_text() + "\n")
         self.assertIn("tests/same.py", self.lint("--since", "HEAD", expect=1))
 
+    def test_since_a_commit_clang_tidy_leaves_out_a_file_with_only_new_paths(self):
+        head = '// See {0}/b.h.\n#include "{0}/b.h"\n'.format
+        self.write("node/old/a.h", head("node/old") + HALF)
+        self.write("node/old/b.h", "int x;\n")
+        subprocess.run("git add . && git -c user.name=a -c user.email=a@a.invalid commit -qm a && "
+                       "git mv node/old node/new", shell=True, cwd=self.root, check=True)
+        self.write("node/new/a.h", head("node/new") + HALF)
+        self.lint("--only", "clang-tidy", "--since", "HEAD", expect=0)
+        self.write("node/new/a.h", head("node/new") + HALF + "int y;\n")
+        output = self.lint("--only", "clang-tidy", "--since", "HEAD", expect=1)
+        self.assertIn("bugprone-integer-division", output)
+
     def test_tests_need_no_types(self):
         self.write("tests/a.py", UNTYPED)
         self.lint(expect=0)

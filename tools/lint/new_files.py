@@ -11,6 +11,10 @@ SUFFIXES = {".h": "c++", ".cc": "c++", ".py": "python", ".sh": "shell", ".bash":
 INTERPRETERS = {b"python": "python", b"sh": "shell", b"bash": "shell", b"node": "javascript"}
 SETTINGS = set(map(Path, [".clang-format", ".clang-tidy", ".eslintrc.js", "mypy.ini", "ruff.toml",
                           "tools/lint/linters.py"]))
+# Options of git diff. The includes can be most of a short file, so the similarity is low.
+ONLY_CODE = ["--find-renames=20%", "-l0", '-I^#include "', "-I^ *//"]
+# The numbers of added and deleted lines, the earlier path of a moved file, and the present path.
+NUMSTAT = re.compile(r"([\d-]+\t[\d-]+)\t(?:\0[^\0]+\0)?([^\0]+)\0")
 
 
 def language(file: Path) -> str | None:
@@ -47,16 +51,20 @@ def new_files(root: Path) -> list[Path]:
     return sorted(file for file in present - old if added[file.name] > gone[file.name])
 
 
-def changed_since(root: Path, commit: str, files: list[Path]) -> list[Path]:
-    """Returns all files if the linters have changed, or if the clone lacks the commit."""
-    def names(*arguments: str) -> set[Path]:
-        listed = subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True,
-                                check=True)
-        return set(map(Path, listed.stdout.split("\0")))
+def changed_since(root: Path, commit: str, files: list[Path], only_code: bool) -> list[Path]:
+    """Returns all files if the linters have changed, or if the clone lacks the commit.
 
+    With `only_code`, a move is no change, and neither is a changed include or line of comment.
+    """
+    def git(*arguments: str) -> str:
+        return subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True,
+                              check=True).stdout
+
+    options = ONLY_CODE if only_code else ["--no-renames"]
     try:
-        changed = names("diff", "-z", "--name-only", "--no-renames", commit, "--")
+        counts = git("diff", "-z", "--numstat", *options, commit, "--")
     except subprocess.CalledProcessError:
         return files
-    changed |= names("ls-files", "-z", "--others", "--exclude-standard")
+    changed = {Path(name) for lines, name in NUMSTAT.findall(counts) if lines != "0\t0"}
+    changed |= set(map(Path, git("ls-files", "-z", "--others", "--exclude-standard").split("\0")))
     return files if changed & SETTINGS else [file for file in files if file in changed]
