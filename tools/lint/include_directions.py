@@ -24,7 +24,8 @@ SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "
 REPORT = (*SHARED, "node/asking/", "node/council/", "node/report/")
 
 # Module -> folders (ending in '/') and headers that it may include in addition to its own. A file
-# belongs to the longest matching module. Headers of other projects are always allowed here.
+# belongs to the longest matching module, so a folder does not cover a module inside it. Headers of
+# other projects are always allowed here.
 MAY_INCLUDE = {
     "crypto/": ("node/process/write_file.h",),
     "storage/": ("node/process/write_file.h", "node/process/file_lock.h"),
@@ -175,9 +176,10 @@ def include_problem(path, quoted, angled, is_file):
     if module in LAYERS and quoted.startswith(module):
         return layer_problem(module, path, quoted)
     ours = module_of(quoted) is not None or quoted.startswith("decentd/")
-    if not ours or quoted.startswith(module) and module != "node/":
+    if not ours or module_of(quoted) == module or MAY_INCLUDE[module] == ANYTHING:
         return None
-    if any(quoted.startswith(allowed) for allowed in MAY_INCLUDE[module]):
+    if any(quoted.startswith(allowed) and module_of(allowed) == module_of(quoted)
+           for allowed in MAY_INCLUDE[module]):
         return None
     return (f"{module} must not include {quoted} (allowed: {names(MAY_INCLUDE[module])}); move the "
             "shared code to an allowed module, or connect the two in node/daemon")
