@@ -1,5 +1,5 @@
 # decentd_embed(target FUNCTION name SOURCE out.cc FILES name=path ...): files as part of a library.
-# The function returns them as a vector of EmbeddedFile (node/text/embedded_file.h). The assembler
+# The function returns them as a vector of EmbeddedFile (node/base/text/embedded_file.h). The assembler
 # reads them, so that they may hold anything.
 function(decentd_embed target)
   cmake_parse_arguments(ARG "" "FUNCTION;SOURCE" "FILES" ${ARGN})
@@ -35,7 +35,7 @@ function(decentd_embed target)
 #include <vector>
 
 #include \"${digests}\"
-#include \"node/text/embedded_file.h\"
+#include \"node/base/text/embedded_file.h\"
 
 ${blocks}
 extern \"C\" {

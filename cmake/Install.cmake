@@ -15,7 +15,7 @@ foreach(program decentd decentctl)
   endif()
 endforeach()
 
-# Apart from what people call; decentctl finds it from where it is itself (tools/cluster).
+# Apart from what people call; decentctl finds it from where it is itself (tools/decentctl/cluster).
 if(TARGET decentd-drill)
   install(TARGETS decentd-drill RUNTIME DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/decentd
           COMPONENT decentd)

@@ -11,12 +11,12 @@
 #include <CLI/CLI.hpp>
 #include <future>
 
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/core/verdict.h"
 #include "node/council/council.h"
-#include "node/json/reader.h"
 #include "node/llm/model_options.h"
 #include "node/proof/verify.h"
-#include "node/text/text.h"
 
 // These unused functions instantiate common templates once, instead of in each unit. GCC would
 // still do it in each unit.

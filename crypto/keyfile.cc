@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "crypto/keyfile_format.h"
-#include "node/process/write_file.h"
+#include "node/base/process/write_file.h"
 
 namespace decentd {
 namespace {

@@ -1,5 +1,6 @@
-foreach(room text json process documents core log codec proof spending history council asking report config llm transport http api
-             client metrics runtime daemon stored help)
+foreach(room base/text base/json base/process questions/documents core base/log codec proof spending
+             proof/history council questions/asking questions/report config llm transport base/http
+             api questions/client daemon/metrics runtime daemon stored base/help)
   add_subdirectory(${room})
 endforeach()
 

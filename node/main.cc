@@ -8,7 +8,8 @@
 #include <iostream>
 
 #include "node/api/routes/node_replies.h"
-#include "node/client/operator_client.h"
+#include "node/base/help/definitions.h"
+#include "node/base/help/help.h"
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
@@ -16,8 +17,7 @@
 #include "node/daemon/backup_files.h"
 #include "node/daemon/daemon.h"
 #include "node/daemon/reload.h"
-#include "node/help/definitions.h"
-#include "node/help/help.h"
+#include "node/questions/client/operator_client.h"
 #include "node/runtime/database/binding.h"
 #include "node/version.h"
 

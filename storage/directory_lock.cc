@@ -10,7 +10,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "node/process/file_lock.h"
+#include "node/base/process/file_lock.h"
 
 namespace decentd {
 namespace {

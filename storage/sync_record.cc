@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/process/write_file.h"
+#include "node/base/process/write_file.h"
 #include "storage/rocksdb_copy.h"
 #include "storage/rocksdb_format.h"
 #include "storage/torn_write.h"

@@ -21,16 +21,15 @@ PRODUCT = ("crypto/", "storage/", "proto/", "node/", "tools/", "cmake/", "CMake"
 # The first row applies. Other modules have their tests in a folder of the same name.
 MODULES = (
     ("node/core/aggregate", "tests/(aggregate|selection)"),
-    ("node/council/", "tests/(api|asking)"),
-    ("node/report/", "tests/api"),
+    ("node/council/", "tests/(api|questions/asking)"),
+    ("node/questions/report/", "tests/api"),
     ("node/stored/", "config_test|e2e_stored_settings"),
-    ("node/process/", "llm_test|documents_test"),
-    ("node/help/", "e2e_help"),
-    ("node/documents/", "documents_test|e2e_documents"),
+    ("node/base/process/", "llm_test|documents_test"),
+    ("node/base/help/", "e2e_help"),
+    ("node/questions/documents/", "documents_test|e2e_documents"),
     ("storage/", "tests/contract"),
     ("proto/", "tests/codec"),
-    ("tools/cluster/", "tests/decentctl"),
-    ("tools/evaluation/", "selection_test"),
+    ("tools/decentctl/tables/grading/", "selection_test"),
     ("tools/paper/", "e2e_paper_(council|models)"),
     ("tools/dashboard/chat/", "dashboard_chat"),
     ("tools/dashboard/markdown/", "dashboard_.*markdown"),
@@ -39,6 +38,9 @@ MODULES = (
     ("deploy/monitoring/", "monitoring"),
     ("deploy/action/", "e2e_action"),
     ("deploy/", "e2e_quickstart|shell_scripts"),
+)
+MODULE = re.compile(
+    r"(?:node|tools|tests)/((?:base|questions)/\w+|proof/history|daemon/metrics|\w+)/"
 )
 
 
@@ -112,8 +114,8 @@ def tests_of_module(path: str) -> str:
     for start, tests in MODULES:
         if path.startswith(start):
             return tests
-    parts = path.split("/")
-    module = parts[1] if parts[0] in ("node", "tools", "tests") and len(parts) > 2 else parts[0]
+    found = MODULE.match(path)
+    module = found[1] if found else path.partition("/")[0]
     return f"tests/{re.escape(module)}"
 
 

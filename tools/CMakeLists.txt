@@ -1,4 +1,4 @@
-foreach(room decentctl cluster drill evaluation bench selection)
+foreach(room decentctl drill bench selection)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

@@ -138,7 +138,7 @@ run_beside() {
   await "the container $container of $1" has_ended "$1" "$container"
 }
 
-# Writes the pod's report (tools/decentctl/commands/up/pod_report.h), as far as it is available.
+# Writes the pod's report (tools/decentctl/up/pod_report.h), as far as it is available.
 read_report() {
   local file=$work/reports/$1 report=(decentctl setup-containers --report)
   [[ -n $(field "pod/$1" '{{if .status.initContainerStatuses}}started{{end}}') ]] || return 0

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "node/api/members_param.h"
-#include "node/asking/policies/check.h"
-#include "node/http/query.h"
-#include "node/text/text.h"
+#include "node/base/http/query.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/policies/check.h"
 
 namespace decentd {
 namespace {

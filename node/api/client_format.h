@@ -17,10 +17,10 @@
 #include "node/api/json_request.h"
 #include "node/api/reply_format.h"
 #include "node/api/round_result.h"
-#include "node/asking/inquiry.h"
 #include "node/core/message.h"
 #include "node/core/roster.h"
-#include "node/documents/document.h"
+#include "node/questions/asking/inquiry.h"
+#include "node/questions/documents/document.h"
 
 namespace decentd {
 

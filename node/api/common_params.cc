@@ -5,13 +5,13 @@
 #include "crypto/digest.h"
 #include "node/api/members_param.h"
 #include "node/api/thinking.h"
-#include "node/asking/council_models.h"
-#include "node/asking/member_limit.h"
-#include "node/asking/policies/guarded.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/bounded_json.h"
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/member_limit.h"
+#include "node/questions/asking/policies/guarded.h"
 
 namespace decentd {
 namespace {

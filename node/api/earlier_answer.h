@@ -4,8 +4,8 @@
 #include <string>
 
 #include "crypto/digest.h"
-#include "node/asking/audience.h"
 #include "node/core/message.h"
+#include "node/questions/asking/audience.h"
 
 namespace decentd {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/asking/old_roster.h"
+#include "node/questions/asking/old_roster.h"
 
 namespace decentd {
 namespace {

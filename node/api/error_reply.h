@@ -7,9 +7,9 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "node/base/http/http.h"
 #include "node/core/ids.h"
-#include "node/http/http.h"
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

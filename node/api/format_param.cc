@@ -1,8 +1,8 @@
 #include "node/api/format_param.h"
 
 #include "node/api/common_params.h"
-#include "node/json/members.h"
-#include "node/json/schema_flaw.h"
+#include "node/base/json/members.h"
+#include "node/base/json/schema_flaw.h"
 
 namespace decentd {
 

@@ -10,16 +10,16 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "node/api/user_reply.h"
-#include "node/asking/approval_code.h"
-#include "node/asking/optional_pictures.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/core/canonical_arguments.h"
 #include "node/core/equal_answers.h"
 #include "node/core/limits.h"
-#include "node/json/reader.h"
 #include "node/proof/objections.h"
-#include "node/report/json.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
+#include "node/questions/asking/approval_code.h"
+#include "node/questions/asking/optional_pictures.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 namespace {

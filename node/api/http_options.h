@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "crypto/digest.h"
-#include "node/asking/choice.h"
 #include "node/core/confidence.h"
 #include "node/proof/tool_policy.h"
+#include "node/questions/asking/choice.h"
 
 namespace decentd {
 

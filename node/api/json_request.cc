@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

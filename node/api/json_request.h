@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "node/api/error_reply.h"
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "node/api/misplaced_choice.h"
+#include "node/base/http/query.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/http/query.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

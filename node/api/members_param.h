@@ -7,7 +7,7 @@
 #include "absl/status/status.h"
 #include "node/api/error_reply.h"
 #include "node/api/json_request.h"
-#include "node/asking/new_query.h"
+#include "node/questions/asking/new_query.h"
 
 namespace decentd {
 
@@ -22,7 +22,7 @@ std::optional<ApiError> MisplacedChoiceError(const Json& body, std::string_view 
 // NewQuery::Choose, which throws Refused.
 void ApplyChoice(const Roster& roster, const Choice& choice, NewQuery& query);
 
-// For the errors of node/asking/choice.h.
+// For the errors of node/questions/asking/choice.h.
 ApiError ChoiceError(const absl::Status& status);
 
 }  // namespace decentd

@@ -6,10 +6,10 @@
 #include "absl/strings/escaping.h"
 #include "node/api/held_calls.h"
 #include "node/api/reply_notes.h"
-#include "node/asking/pictures.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/documents/encoded_pictures.h"
-#include "node/text/text.h"
+#include "node/questions/asking/pictures.h"
+#include "node/questions/documents/encoded_pictures.h"
 
 namespace decentd {
 namespace {

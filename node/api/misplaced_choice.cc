@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/core/confidence.h"
-#include "node/json/members.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

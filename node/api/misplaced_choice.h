@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

@@ -6,10 +6,10 @@
 
 #include "node/api/common_params.h"
 #include "node/api/http_options.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/members.h"
 #include "node/proof/tool_policy.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_replace.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd {

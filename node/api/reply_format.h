@@ -6,8 +6,8 @@
 
 #include "node/api/error_reply.h"
 #include "node/api/round_result.h"
-#include "node/report/json.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

@@ -11,7 +11,7 @@
 #include "node/api/client_format.h"
 #include "node/api/earlier_answer.h"
 #include "node/api/round_result.h"
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 
 namespace decentd {
 

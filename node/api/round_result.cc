@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "node/api/held_calls.h"
-#include "node/asking/approval_code.h"
+#include "node/base/text/text.h"
 #include "node/core/second_pass.h"
-#include "node/report/check_report.h"
-#include "node/report/decent_json.h"
-#include "node/report/low_confidence.h"
-#include "node/text/text.h"
+#include "node/questions/asking/approval_code.h"
+#include "node/questions/report/check_report.h"
+#include "node/questions/report/decent_json.h"
+#include "node/questions/report/low_confidence.h"
 
 namespace decentd {
 namespace {

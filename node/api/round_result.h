@@ -9,10 +9,10 @@
 #include <variant>
 
 #include "node/api/error_reply.h"
-#include "node/asking/inquiry.h"
 #include "node/proof/bill.h"
 #include "node/proof/delivery.h"
-#include "node/report/json.h"
+#include "node/questions/asking/inquiry.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

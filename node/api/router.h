@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "crypto/signer.h"
-#include "node/http/http.h"
+#include "node/base/http/http.h"
 
 namespace decentd {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "node/asking/approval_code.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/approval_code.h"
 
 namespace decentd {
 namespace {

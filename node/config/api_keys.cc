@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "absl/strings/str_split.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/http_config.h"
 #include "node/config/key_file.h"
@@ -13,7 +14,6 @@
 #include "node/config/node_config.h"
 #include "node/config/units.h"
 #include "node/stored/settings.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

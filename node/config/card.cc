@@ -7,11 +7,11 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "crypto/hex.h"
+#include "node/base/text/host_port.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/config/pasted_line.h"
 #include "node/config/units.h"
-#include "node/text/host_port.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd {
 namespace {

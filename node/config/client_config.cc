@@ -6,7 +6,7 @@
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/stored/settings.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "node/config/yaml_document.h"
 
 namespace decentd {

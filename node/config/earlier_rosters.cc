@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "node/process/child_process.h"
-#include "node/process/file_error.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
+#include "node/base/process/child_process.h"
+#include "node/base/process/file_error.h"
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/process/write_file.h"
+#include "node/base/process/write_file.h"
 
 namespace decentd {
 

@@ -1,7 +1,7 @@
 #include "node/config/http_config.h"
 
+#include "node/base/text/text.h"
 #include "node/config/key_limits.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "node/api/http_options.h"
+#include "node/base/text/host_port.h"
 #include "node/config/yaml_reader.h"
-#include "node/text/host_port.h"
 
 namespace decentd {
 

@@ -5,9 +5,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/time/time.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/config/files.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd {
 namespace {

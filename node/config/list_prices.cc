@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/text/host_port.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/config/providers.h"
-#include "node/text/host_port.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd {
 namespace {

@@ -9,10 +9,10 @@
 
 #include "absl/strings/ascii.h"
 #include "nlohmann/json.hpp"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/config/list_prices.h"
 #include "node/config/providers.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "node/base/text/host_port.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/config/files.h"
 #include "node/config/providers.h"
 #include "node/core/roster.h"
-#include "node/text/host_port.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd {
 namespace {

@@ -15,8 +15,8 @@
 #include "node/config/model_name.h"
 #include "node/config/roster_file.h"
 #include "node/config/spending_config.h"
-#include "node/process/file_error.h"
-#include "node/text/text.h"
+#include "node/base/process/file_error.h"
+#include "node/base/text/text.h"
 #include "node/config/units.h"
 
 namespace decentd {

@@ -9,9 +9,9 @@
 #include "node/config/key_file.h"
 #include "node/config/model_config.h"
 #include "node/config/spending_config.h"
-#include "node/text/host_port.h"
+#include "node/base/text/host_port.h"
 #include "node/stored/settings.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "node/config/units.h"
 #include "node/config/yaml_document.h"
 

@@ -1,6 +1,6 @@
 #include "node/config/node_template.h"
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "node/config/yaml_document.h"
 
 namespace decentd {

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 
 namespace decentd {
 

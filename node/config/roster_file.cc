@@ -6,14 +6,14 @@
 #include <map>
 #include <set>
 
+#include "node/base/text/host_port.h"
+#include "node/base/text/text.h"
 #include "node/config/card.h"
 #include "node/config/files.h"
 #include "node/config/roster_line.h"
 #include "node/config/units.h"
 #include "node/config/yaml_document.h"
 #include "node/config/yaml_reader.h"
-#include "node/text/host_port.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "absl/strings/escaping.h"
 #include "crypto/digest.h"
+#include "node/base/text/host_port.h"
+#include "node/base/text/text.h"
 #include "node/config/pasted_line.h"
-#include "node/text/host_port.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

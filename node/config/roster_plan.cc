@@ -7,8 +7,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "node/base/text/text.h"
 #include "node/config/roster_file.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

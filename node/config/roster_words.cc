@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "node/base/text/text.h"
 #include "node/config/units.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

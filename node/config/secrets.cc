@@ -5,11 +5,11 @@
 
 #include "absl/strings/ascii.h"
 #include "crypto/secret_bytes.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/node_config.h"
 #include "node/config/providers.h"
 #include "node/config/stored_keys.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -6,11 +6,11 @@
 #include <variant>
 #include <vector>
 
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/nearest_word.h"
+#include "node/base/text/text.h"
 #include "node/config/list_prices.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/nearest_word.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

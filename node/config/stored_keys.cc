@@ -4,11 +4,11 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/config/providers.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd {
 namespace {

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <span>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/core/roster.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/text/host_port.h"
+#include "node/base/text/host_port.h"
 
 namespace decentd {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <sstream>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "yaml-cpp/eventhandler.h"
 #include "yaml-cpp/exceptions.h"
 #include "yaml-cpp/mark.h"

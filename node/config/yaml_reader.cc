@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "node/base/text/nearest_word.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/units.h"
-#include "node/text/nearest_word.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

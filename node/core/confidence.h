@@ -43,7 +43,7 @@ enum class Basis : uint8_t {
   kNoAnswer,
   kFirstRound,  // a second pass keeps the first winner, whose proof is missing
   kReview,      // each finding has a level of its own
-  kCheck,       // the client's text has an outcome instead (node/report/check_report.h)
+  kCheck,       // the client's text has an outcome instead (node/questions/report/check_report.h)
 };
 std::string_view BasisName(Basis basis);
 

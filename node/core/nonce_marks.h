@@ -87,7 +87,7 @@ inline uint32_t InstructionBytes(const Query& query) {
 }
 
 // After the marks above, three bytes state the seconds from the signature to the expiry. The rest
-// of the nonce is random, except for the user's day (node/asking/days.h).
+// of the nonce is random, except for the user's day (node/questions/asking/days.h).
 inline constexpr size_t kLifetimeMarkBegin = 8, kLifetimeMarkEnd = 11;
 
 // REQUIRES: the nonce has its full size.

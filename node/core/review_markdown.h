@@ -1,6 +1,6 @@
 // The reply of a review, which the verdict signs (SPEC.md, "The signed text of a review"). Its
 // bytes are frozen: any change invalidates stored proofs, and splits a council of two releases.
-// Displays use node/report/review_words.h instead.
+// Displays use node/questions/report/review_words.h instead.
 #pragma once
 
 #include <string>

@@ -20,7 +20,8 @@ inline std::span<const ChatMessage> AskedMessages(const Query& query) {
 }
 
 // A check is a second pass without a first round: `parent.winner` is a text of the client, and the
-// last message quotes nothing (node/asking/policies/check.h). Stored proofs depend on both texts.
+// last message quotes nothing (node/questions/asking/policies/check.h). Stored proofs depend on
+// both texts.
 inline constexpr char kCheckModelName[] = "decent-check";
 inline constexpr std::string_view kLastMessageOfCheck = "Reply to the message above.";
 

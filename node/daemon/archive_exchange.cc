@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "absl/time/clock.h"
+#include "node/base/text/text.h"
 #include "node/core/bytes.h"
 #include "node/proof/bundle.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
-#include "node/text/text.h"
 #include "storage/keyspace.h"
 
 namespace decentd {

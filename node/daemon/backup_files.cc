@@ -6,13 +6,13 @@
 #include <variant>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/config/client_config.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/stored_keys.h"
 #include "node/council/operator_actions.h"
-#include "node/report/json.h"
-#include "node/text/text.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 namespace {

@@ -30,7 +30,7 @@
 #include "node/daemon/spending_setup.h"
 #include "node/daemon/thread_limit.h"
 #include "node/llm/compose/make_models.h"
-#include "node/metrics/metrics.h"
+#include "node/daemon/metrics/metrics.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/core/bytes.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/mutex_lock.h"
 #include "node/core/check.h"
-#include "node/mutex_lock.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/seat_table.h"
 #include "storage/keyspace.h"

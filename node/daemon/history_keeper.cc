@@ -5,10 +5,10 @@
 #include <functional>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/council_size.h"
 #include "node/daemon/seats.h"
-#include "node/report/json.h"
-#include "node/text/text.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 namespace {

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "node/history/stock.h"
+#include "node/proof/history/stock.h"
 #include "node/runtime/historian.h"
 
 namespace decentd {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/log/dropping_sink.h"
-#include "node/log/formatters.h"
-#include "node/log/limited_sink.h"
-#include "node/log/log.h"
+#include "node/base/log/dropping_sink.h"
+#include "node/base/log/formatters.h"
+#include "node/base/log/limited_sink.h"
+#include "node/base/log/log.h"
 
 namespace decentd {
 namespace {

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "absl/time/clock.h"
+#include "node/base/text/text.h"
 #include "node/daemon/round_cache.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
-#include "node/text/text.h"
 #include "storage/keyspace.h"
 
 namespace decentd::members {

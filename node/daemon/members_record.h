@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "absl/status/statusor.h"
-#include "node/report/members_table.h"
+#include "node/questions/report/members_table.h"
 #include "storage/store.h"
 
 namespace decentd::members {

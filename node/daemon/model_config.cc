@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/config/providers.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd {
 namespace {

@@ -5,11 +5,11 @@
 #include <tuple>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/card.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/proof/notice_form.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

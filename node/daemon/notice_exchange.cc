@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
 #include "node/runtime/database/keys.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

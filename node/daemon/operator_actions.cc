@@ -5,6 +5,7 @@
 
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
+#include "node/base/text/text.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/backup_files.h"
 #include "node/daemon/logging.h"
@@ -13,7 +14,6 @@
 #include "node/runtime/database/binding.h"
 #include "node/spending/folder_ledger.h"
 #include "node/spending/spending.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

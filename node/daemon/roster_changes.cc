@@ -4,13 +4,13 @@
 #include <optional>
 #include <utility>
 
+#include "node/base/log/log.h"
+#include "node/base/text/text.h"
 #include "node/config/card.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/config/roster_plan.h"
 #include "node/council/roster_standing.h"
-#include "node/log/log.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "absl/strings/escaping.h"
+#include "node/base/text/text.h"
 #include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/daemon/search_words.h"
@@ -11,7 +12,6 @@
 #include "node/proof/members_tally.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
-#include "node/text/text.h"
 
 namespace decentd::round_cache {
 namespace {

@@ -8,12 +8,12 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/escaping.h"
+#include "node/base/mutex_lock.h"
+#include "node/base/text/text.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/round_cache.h"
-#include "node/mutex_lock.h"
 #include "node/runtime/database/texts.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

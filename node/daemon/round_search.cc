@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "absl/time/time.h"
+#include "node/base/text/text.h"
 #include "node/daemon/round_cache.h"
 #include "node/daemon/search_words.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
-#include "node/text/text.h"
 #include "storage/keyspace.h"
 
 namespace decentd::round_cache {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/report/round_filter.h"
+#include "node/questions/report/round_filter.h"
 #include "storage/store.h"
 
 namespace decentd {

@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/asking/policies/solo.h"
+#include "node/base/log/log.h"
+#include "node/base/text/text.h"
 #include "node/config/model_name.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
-#include "node/log/log.h"
-#include "node/runtime/sync/reachability.h"
-#include "node/text/text.h"
+#include "node/questions/asking/policies/solo.h"
+#include "node/runtime/gossip/reachability.h"
 
 namespace decentd {
 namespace {

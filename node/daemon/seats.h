@@ -15,7 +15,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/asking/own_nodes.h"
+#include "node/questions/asking/own_nodes.h"
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "node/api/ask/query_check.h"

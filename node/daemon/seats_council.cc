@@ -6,11 +6,11 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "node/asking/old_roster.h"
 #include "node/council/roster_standing.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
 #include "node/daemon/seats.h"
+#include "node/questions/asking/old_roster.h"
 #include "node/runtime/database/records.h"
 
 namespace decentd {

@@ -10,7 +10,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -41,7 +41,7 @@ struct AnswerRequest {
   // The solo's watcher cannot take text back. Each text for `on_text` therefore continues the
   // previous one, and so does the answer.
   bool firm = false;
-  std::string user_day{};  // if the query states it (node/asking/days.h)
+  std::string user_day{};  // if the query states it (node/questions/asking/days.h)
 };
 
 struct CandidateAnswer {

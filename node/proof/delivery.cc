@@ -6,12 +6,12 @@
 #include <variant>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/equal_answers.h"
 #include "node/core/second_pass.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "node/base/text/text.h"
 #include "node/core/bytes.h"
 #include "node/core/confidence.h"
 #include "node/core/second_pass.h"
@@ -12,7 +13,6 @@
 #include "node/proof/facts.h"
 #include "node/proof/members_without.h"
 #include "node/proof/unneeded_judges.h"
-#include "node/text/text.h"
 
 namespace decentd::members {
 namespace {

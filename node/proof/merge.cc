@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/aggregate/same_result.h"
 #include "node/core/aggregate/support.h"
@@ -16,7 +17,6 @@
 #include "node/core/shared_fields.h"
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

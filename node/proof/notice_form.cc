@@ -1,7 +1,7 @@
 #include "node/proof/notice_form.h"
 
 #include "crypto/ed25519_signer.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

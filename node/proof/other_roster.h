@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "crypto/digest.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 

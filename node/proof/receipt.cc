@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "node/core/candidates.h"
@@ -12,7 +13,6 @@
 #include "node/proof/bundle.h"
 #include "node/proof/delivery.h"
 #include "node/proof/other_roster.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "node/base/text/text.h"
 #include "node/core/aggregate/same_result.h"
 #include "node/core/aggregate/support.h"
 #include "node/core/limits.h"
@@ -19,7 +20,6 @@
 #include "node/proof/too_long.h"
 #include "node/proof/uncompared.h"
 #include "node/proof/veto_words.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

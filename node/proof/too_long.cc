@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "node/base/text/text.h"
 #include "node/core/candidates.h"
 #include "node/core/long_answers.h"
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "absl/strings/str_replace.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "node/base/text/text.h"
 #include "node/core/confidence.h"
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
 #include "node/proof/reported_confidence.h"
 #include "node/proof/too_long.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

@@ -19,7 +19,7 @@
 #include "node/codec/verifier.h"
 #include "node/core/allowance.h"
 #include "node/llm/models.h"
-#include "node/log/log.h"
+#include "node/base/log/log.h"
 #include "node/runtime/board.h"
 #include "node/runtime/frame_reader.h"
 #include "node/runtime/replica.h"

@@ -5,8 +5,8 @@
 
 #include "node/core/check.h"
 #include "node/core/nonce_marks.h"
-#include "node/history/leaf.h"
 #include "node/proof/causes.h"
+#include "node/proof/history/leaf.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/split_record.h"
 #include "node/runtime/database/texts.h"

@@ -14,8 +14,8 @@
 
 #include "decentd/peer/v1/peer.pb.h"
 #include "node/codec/verifier.h"
+#include "node/runtime/gossip/part_assembly.h"
 #include "node/runtime/replica_io.h"
-#include "node/runtime/sync/part_assembly.h"
 
 namespace decentd {
 

@@ -7,7 +7,7 @@
 #include "node/core/query_weight.h"
 #include "node/runtime/database/split_record.h"
 #include "node/runtime/frame_reader.h"
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 
 namespace decentd {
 

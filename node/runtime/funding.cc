@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/spending/spending.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/http/query.h"
+#include "node/base/text/text.h"
 #include "node/core/council_size.h"
-#include "node/http/query.h"
 #include "node/runtime/database/keys.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/history/gossip.h"
-#include "node/history/log.h"
-#include "node/history/stock.h"
-#include "node/history/witness.h"
+#include "node/proof/history/gossip.h"
+#include "node/proof/history/log.h"
+#include "node/proof/history/stock.h"
+#include "node/proof/history/witness.h"
 #include "node/runtime/database/leaves.h"
 #include "node/runtime/now.h"
 

@@ -3,10 +3,10 @@
 #include <utility>
 #include <variant>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/proof/causes.h"
-#include "node/runtime/sync/reachability.h"
-#include "node/text/text.h"
+#include "node/runtime/gossip/reachability.h"
 
 namespace decentd {
 namespace {

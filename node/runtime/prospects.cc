@@ -8,13 +8,13 @@
 #include <variant>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/assurance.h"
 #include "node/core/certain_winner.h"
 #include "node/core/nonce_marks.h"
 #include "node/llm/models.h"
 #include "node/proof/causes.h"
 #include "node/proof/round_so_far.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/core/query_weight.h"
-#include "node/history/leaf.h"
+#include "node/proof/history/leaf.h"
 #include "node/proof/bundle.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/replica.h"

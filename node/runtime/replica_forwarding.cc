@@ -3,8 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "node/runtime/gossip/exchange.h"
 #include "node/runtime/replica.h"
-#include "node/runtime/sync/exchange.h"
 
 namespace decentd {
 

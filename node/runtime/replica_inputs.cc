@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/second_pass.h"
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/replica.h"
 #include "node/runtime/database/texts.h"

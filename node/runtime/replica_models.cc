@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/runtime/database/texts.h"
 #include "node/runtime/prospects.h"
 #include "node/runtime/replica.h"
 #include "node/spending/spending.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/asking/days.h"
-#include "node/asking/policies/solo.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
 #include "node/core/nonce_marks.h"
 #include "node/core/query_weight.h"
 #include "node/core/second_pass.h"
+#include "node/questions/asking/days.h"
+#include "node/questions/asking/policies/solo.h"
 #include "node/runtime/database/journal.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/message_event.h"

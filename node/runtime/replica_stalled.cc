@@ -6,12 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/nonce_marks.h"
 #include "node/core/query_weight.h"
 #include "node/runtime/database/texts.h"
 #include "node/runtime/prospects.h"
 #include "node/runtime/replica.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -6,10 +6,10 @@
 #include "node/runtime/replica.h"
 #include "node/proof/facts.h"
 #include "node/runtime/database/texts.h"
-#include "node/runtime/sync/paths.h"
+#include "node/runtime/gossip/paths.h"
 #include "node/runtime/verdict_words.h"
 #include "node/spending/spending.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 

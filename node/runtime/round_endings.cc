@@ -2,9 +2,9 @@
 
 #include <variant>
 
+#include "node/base/text/text.h"
 #include "node/llm/models.h"
 #include "node/proof/causes.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <string>
 
+#include "node/base/text/text.h"
 #include "node/core/candidates.h"
 #include "node/core/verdict.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

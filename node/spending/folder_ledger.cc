@@ -16,11 +16,11 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/time/civil_time.h"
+#include "node/base/process/child_process.h"
+#include "node/base/process/file_lock.h"
+#include "node/base/process/write_file.h"
+#include "node/base/text/text.h"
 #include "node/core/check.h"
-#include "node/process/child_process.h"
-#include "node/process/file_lock.h"
-#include "node/process/write_file.h"
-#include "node/text/text.h"
 
 namespace decentd::spending {
 namespace {

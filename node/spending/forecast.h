@@ -9,8 +9,8 @@
 #include <optional>
 #include <vector>
 
-#include "node/asking/cost.h"
 #include "node/core/message.h"
+#include "node/questions/asking/cost.h"
 #include "node/spending/tariff.h"
 
 namespace decentd {

@@ -8,8 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "crypto/digest.h"
 #include "nlohmann/json.hpp"
+#include "node/base/json/reader.h"
 #include "node/core/check.h"
-#include "node/json/reader.h"
 #include "node/spending/round_cost.h"
 
 namespace decentd::spending {

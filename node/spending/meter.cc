@@ -1,6 +1,6 @@
 #include "node/spending/meter.h"
 
-#include "node/text/unicode.h"
+#include "node/base/text/unicode.h"
 
 namespace decentd::spending {
 namespace {

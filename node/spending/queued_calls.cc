@@ -5,7 +5,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::spending {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "node/base/text/text.h"
 #include "node/spending/limits.h"
-#include "node/text/text.h"
 
 namespace decentd::spending {
 namespace {

@@ -4,8 +4,8 @@
 #include <cmath>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/spending/tariff.h"
-#include "node/text/text.h"
 
 namespace decentd::spending {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
-#include "node/asking/picture_tokens.h"
 #include "node/core/check.h"
+#include "node/questions/asking/picture_tokens.h"
 #include "node/spending/flush_thread.h"
 #include "node/spending/stored_replies.h"
 

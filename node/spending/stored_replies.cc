@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::spending {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

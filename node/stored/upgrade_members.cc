@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "node/asking/audience.h"
 #include "node/proof/verify.h"
+#include "node/questions/asking/audience.h"
 #include "node/runtime/database/keys.h"
 
 namespace decentd {

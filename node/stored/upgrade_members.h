@@ -2,8 +2,8 @@
 // the members that this node served before its first start with a later release.
 #pragma once
 
-#include "node/asking/choice.h"
 #include "node/council/council.h"
+#include "node/questions/asking/choice.h"
 #include "storage/store.h"
 
 namespace decentd {

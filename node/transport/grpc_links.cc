@@ -14,9 +14,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "node/base/log/log.h"
 #include "node/core/council_size.h"
 #include "node/core/limits.h"
-#include "node/log/log.h"
 #include "node/transport/peer_link.h"
 
 namespace decentd {

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
+#include "node/base/log/log.h"
 #include "node/core/council_size.h"
-#include "node/log/log.h"
 #include "node/transport/frame_parser.h"
 
 namespace decentd {

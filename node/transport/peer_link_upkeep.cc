@@ -5,7 +5,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "node/log/log.h"
+#include "node/base/log/log.h"
 #include "node/transport/peer_link.h"
 
 namespace decentd {

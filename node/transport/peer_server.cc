@@ -15,9 +15,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "decentd/peer/v1/peer.grpc.pb.h"
+#include "node/base/log/log.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/log/log.h"
-#include "node/text/text.h"
 #include "node/transport/connection_watch.h"
 #include "node/transport/grpc_log.h"
 #include "node/transport/peer_authenticator.h"

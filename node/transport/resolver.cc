@@ -13,7 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "node/text/host_port.h"
+#include "node/base/text/host_port.h"
 
 namespace decentd {
 namespace {

@@ -1,6 +1,6 @@
 #include "node/transport/roster_report.h"
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

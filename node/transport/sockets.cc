@@ -12,7 +12,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

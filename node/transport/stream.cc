@@ -2,7 +2,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
-#include "node/text/url.h"
+#include "node/base/text/url.h"
 
 namespace decentd {
 

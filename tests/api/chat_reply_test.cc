@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "node/report/decent_json.h"
+#include "node/questions/report/decent_json.h"
 #include "tests/api/proven_round.h"
 
 namespace decentd {

@@ -1,4 +1,4 @@
-#include "node/asking/cost.h"
+#include "node/questions/asking/cost.h"
 
 #include <gtest/gtest.h>
 

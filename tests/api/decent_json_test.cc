@@ -1,4 +1,4 @@
-#include "node/report/decent_json.h"
+#include "node/questions/report/decent_json.h"
 
 #include <gtest/gtest.h>
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-#include "node/http/http.h"
+#include "node/base/http/http.h"
 
 namespace decentd {
 

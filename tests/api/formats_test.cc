@@ -13,9 +13,9 @@
 #include "node/api/anthropic/messages_reply.h"
 #include "node/api/openai/openai_formats.h"
 #include "node/api/openai/tool_forms.h"
-#include "node/asking/signed_query.h"
 #include "node/codec/peer_codec.h"
 #include "node/codec/verifier.h"
+#include "node/questions/asking/signed_query.h"
 #include "tests/api/proven_round.h"
 
 namespace decentd::formats_test {

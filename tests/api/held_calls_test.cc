@@ -13,7 +13,7 @@
 #include "node/api/ask/approvals.h"
 #include "node/api/ask/guard_warnings.h"
 #include "node/api/user_reply.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::held_calls_test {
 namespace {

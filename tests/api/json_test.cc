@@ -1,5 +1,5 @@
 // A client can read what a node writes.
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 #include <gtest/gtest.h>
 

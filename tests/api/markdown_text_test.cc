@@ -6,7 +6,7 @@
 #include <string>
 
 #include "node/api/open_blocks.h"
-#include "node/report/excerpt.h"
+#include "node/questions/report/excerpt.h"
 
 #if __has_include(<md4c.h>)
 #include <md4c.h>

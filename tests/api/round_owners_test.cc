@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "node/asking/asker_signature.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/asker_signature.h"
 #include "storage/mem_store.h"
 #include "tests/api/fake_council.h"
 

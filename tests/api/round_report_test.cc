@@ -1,4 +1,4 @@
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/report/decent_json.h"
+#include "node/questions/report/decent_json.h"
 #include "tests/api/proven_round.h"
 
 namespace decentd {

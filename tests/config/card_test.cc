@@ -4,8 +4,8 @@
 #include "crypto/ed25519_signer.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/base/text/text.h"
 #include "node/config/pasted_line.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

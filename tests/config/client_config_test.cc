@@ -4,8 +4,8 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/text/text.h"
 #include "tests/config/temporary_folder.h"
 
 namespace decentd {

@@ -8,8 +8,8 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/process/file_lock.h"
-#include "node/text/text.h"
+#include "node/base/process/file_lock.h"
+#include "node/base/text/text.h"
 #include "tests/config/temporary_folder.h"
 
 namespace decentd {

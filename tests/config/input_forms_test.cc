@@ -7,12 +7,12 @@
 #include "crypto/keyfile.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 #include "node/config/card.h"
 #include "node/config/files.h"
 #include "node/config/node_config.h"
 #include "node/config/units.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
 #include "tests/config/temporary_folder.h"
 
 namespace decentd {

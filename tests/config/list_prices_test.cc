@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "gtest/gtest.h"
+#include "node/base/text/text.h"
 #include "node/config/providers.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -3,7 +3,7 @@
 #include "crypto/ed25519_signer.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -2,10 +2,10 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/base/text/text.h"
 #include "node/config/client_config.h"
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

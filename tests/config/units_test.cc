@@ -5,8 +5,8 @@
 #include "absl/time/time.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/text/nearest_word.h"
-#include "node/text/text.h"
+#include "node/base/text/nearest_word.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

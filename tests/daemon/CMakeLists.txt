@@ -9,3 +9,5 @@ decentd_test(members_test SOURCES members_test.cc round_search_test.cc DEPS daem
 decentd_test(round_recovery_test
   SOURCES round_recovery_test.cc ${PROJECT_SOURCE_DIR}/tests/sanitizers/grpc.cc
   DEPS daemon runtime_world)
+
+add_subdirectory(metrics)

@@ -3,13 +3,13 @@
 
 #include <random>
 
+#include "node/base/text/text.h"
 #include "node/core/second_pass.h"
 #include "node/daemon/members_record.h"
 #include "node/proof/delivery.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
-#include "node/text/text.h"
 #include "storage/keyspace.h"
 #include "storage/mem_store.h"
 #include "tests/proof/members_rounds.h"

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
-#include "node/text/text.h"
 #include "tests/daemon/seats_fixture.h"
 
 namespace decentd {

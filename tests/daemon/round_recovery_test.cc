@@ -10,12 +10,12 @@
 #include <utility>
 
 #include "absl/synchronization/notification.h"
+#include "node/base/text/text.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/database_check.h"
 #include "node/runtime/database/keys.h"
-#include "node/text/text.h"
 #include "tests/daemon/seats_fixture.h"
 #include "tests/runtime/world.h"
 

@@ -5,13 +5,13 @@
 #include <random>
 
 #include "absl/time/time.h"
+#include "node/base/text/text.h"
 #include "node/core/nonce_marks.h"
 #include "node/daemon/members_record.h"
 #include "node/daemon/search_words.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
-#include "node/text/text.h"
 #include "storage/keyspace.h"
 #include "storage/mem_store.h"
 #include "tests/api/fake_council.h"

@@ -28,7 +28,7 @@ class AfterTurn(BrowserTest):
     def test_the_receivers_are_those_of_the_shared_cases(self):
         self.server.files["/blank.html"] = b"<!doctype html><title>receivers</title>"
         page = self.open("/blank.html")
-        cases = json.loads((ROOT / "tests" / "asking" / "after_turn.json").read_text())
+        cases = json.loads((ROOT / "tests/questions/asking/after_turn.json").read_text())
         self.assertTrue(cases)
         for case in cases:
             with self.subTest(case["about"]):

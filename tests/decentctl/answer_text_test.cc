@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -17,7 +17,7 @@
 #include "tests/codec/test_cluster.h"
 #include "tests/llm/http_server.h"
 #include "tools/decentctl/base/load.h"
-#include "tools/decentctl/commands/doctor/members.h"
+#include "tools/decentctl/operate/doctor/members.h"
 
 namespace decentd::doctor {
 namespace {

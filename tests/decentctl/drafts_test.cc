@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "node/json/reader.h"
-#include "node/report/json.h"
-#include "node/text/text.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/json.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/drafts_picture.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -9,11 +9,11 @@
 #include "node/llm/backends/scripted/scripted_file.h"
 #include "tests/codec/test_cluster.h"
 #include "tests/proof/bundle_maker.h"
-#include "tools/decentctl/commands/drill/attack.h"
-#include "tools/decentctl/commands/drill/faulty_nodes.h"
-#include "tools/decentctl/commands/drill/report.h"
-#include "tools/cluster/local_council.h"
-#include "tools/decentctl/commands/drill/scratch_node.h"
+#include "tools/decentctl/operate/drill/attack.h"
+#include "tools/decentctl/operate/drill/faulty_nodes.h"
+#include "tools/decentctl/operate/drill/report.h"
+#include "tools/decentctl/cluster/local_council.h"
+#include "tools/decentctl/operate/drill/scratch_node.h"
 
 namespace decentd::drill {
 namespace {

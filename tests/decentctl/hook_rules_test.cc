@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/hook/install/matcher.h"
 #include "tools/decentctl/hook/skipping.h"
 #include "tools/decentctl/secrets/masking.h"

@@ -6,8 +6,8 @@
 
 #include "gtest/gtest.h"
 #include "nlohmann/json.hpp"
+#include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
-#include "node/text/text.h"
 #include "tools/decentctl/hook/event.h"
 #include "tools/decentctl/hook/transcript/conversation.h"
 #include "tools/decentctl/hook/transcript/excerpt.h"

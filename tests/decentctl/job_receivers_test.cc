@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/asking/receivers.h"
 
 namespace decentd {

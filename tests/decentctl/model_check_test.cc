@@ -1,4 +1,4 @@
-#include "tools/decentctl/commands/up/model_check.h"
+#include "tools/decentctl/up/model_check.h"
 
 #include <gtest/gtest.h>
 

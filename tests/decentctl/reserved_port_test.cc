@@ -3,7 +3,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-#include "tools/cluster/loopback.h"
+#include "tools/decentctl/cluster/loopback.h"
 
 namespace decentd {
 namespace {

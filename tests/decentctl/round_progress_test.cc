@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/codec/test_cluster.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

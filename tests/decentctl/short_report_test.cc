@@ -5,12 +5,12 @@
 
 #include <random>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 #include "tests/proof/bundle_maker.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/member_names.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

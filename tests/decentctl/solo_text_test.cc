@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/codec/test_cluster.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/live_view.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -4,8 +4,8 @@
 #include <iostream>
 #include <random>
 
-#include "node/text/text.h"
-#include "tools/decentctl/table/rows.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/tables/rows.h"
 
 namespace decentd::evaluation {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 #include <gtest/gtest.h>
 

@@ -6,17 +6,17 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "node/asking/model_names.h"
 #include "node/config/roster_plan.h"
 #include "node/config/roster_words.h"
+#include "node/questions/asking/model_names.h"
 #include "tests/codec/test_cluster.h"
-#include "tools/decentctl/commands/up/members.h"
-#include "tools/decentctl/commands/up/next_roster.h"
-#include "tools/decentctl/commands/up/placement.h"
-#include "tools/decentctl/commands/up/plan.h"
-#include "tools/decentctl/commands/up/summary.h"
-#include "tools/decentctl/commands/up/yaml_edit.h"
 #include "tools/decentctl/stored/rival_roster.h"
+#include "tools/decentctl/up/members.h"
+#include "tools/decentctl/up/next_roster.h"
+#include "tools/decentctl/up/placement.h"
+#include "tools/decentctl/up/plan.h"
+#include "tools/decentctl/up/summary.h"
+#include "tools/decentctl/up/yaml_edit.h"
 #include "tools/decentctl/view/roster_effects.h"
 
 namespace decentd::up {

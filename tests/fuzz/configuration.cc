@@ -1,12 +1,12 @@
 // The files and lines that operators write. The first line selects the reader.
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 #include "node/config/card.h"
 #include "node/config/client_config.h"
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/config/units.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
 #include "tests/codec/test_cluster.h"
 #include "tests/fuzz/target.h"
 

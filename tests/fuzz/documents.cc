@@ -1,10 +1,10 @@
 // A user's file. Random changes break the checksums of an archive, so the input also serves as each
 // part of an intact one.
-#include "node/documents/office/office.h"
-#include "node/documents/office/package.h"
-#include "node/documents/pictures/bare_picture.h"
-#include "node/documents/pictures/picture_tags.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/documents/office/office.h"
+#include "node/questions/documents/office/package.h"
+#include "node/questions/documents/pictures/bare_picture.h"
+#include "node/questions/documents/pictures/picture_tags.h"
 #include "tests/fuzz/target.h"
 
 namespace decentd::fuzz {

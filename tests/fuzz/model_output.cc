@@ -3,8 +3,8 @@
 #include <memory>
 #include <variant>
 
-#include "node/json/json_text.h"
-#include "node/json/reader.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/reader.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/server_error.h"
 #include "node/llm/compose/formats.h"

@@ -1,6 +1,6 @@
 // The bytes of peers: signed bodies, rosters and proofs.
 #include "node/proof/verify.h"
-#include "node/report/decent_json.h"
+#include "node/questions/report/decent_json.h"
 #include "tests/fuzz/target.h"
 #include "tests/proof/bundle_maker.h"
 

@@ -1,8 +1,8 @@
 // A client's schema in the first line, and a model's JSON behind it.
+#include "node/base/json/json_schema.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/reader.h"
 #include "node/core/canonical_arguments.h"
-#include "node/json/json_schema.h"
-#include "node/json/json_text.h"
-#include "node/json/reader.h"
 #include "tests/fuzz/target.h"
 
 namespace decentd::fuzz {

@@ -1,7 +1,7 @@
 // The replies of judges.
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/llm/judge/score_parser.h"
-#include "node/text/text.h"
 #include "tests/fuzz/target.h"
 
 namespace decentd::fuzz {

@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "absl/strings/str_replace.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/fuzz/target.h"
 #include "tools/decentctl/secrets/masking.h"
 #include "tools/decentctl/secrets/named_secrets.h"

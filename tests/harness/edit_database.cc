@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/history/log.h"
+#include "node/proof/history/log.h"
 #include "node/runtime/database/keys.h"
 #include "storage/rocksdb_store.h"
 

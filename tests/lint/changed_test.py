@@ -18,18 +18,19 @@ def selected(path):
 class Selection(unittest.TestCase):
     def test_a_module_has_its_unit_tests_and_a_real_round(self):
         self.assertEqual(
-            selected("node/text/text.cc"),
+            selected("node/base/text/text.cc"),
             ({"text_test", "test_programs"}, {"text_test", "e2e_round"}),
         )
 
     def test_each_module_has_tests(self):
-        modules = [*changed.ROOT.glob("node/*/"), changed.ROOT / "crypto", changed.ROOT / "storage"]
-        paths = [f"{one.relative_to(changed.ROOT)}/a.cc" for one in modules if one.is_dir()]
+        modules = [file.parent for file in changed.ROOT.glob("node/*/**/CMakeLists.txt")]
+        modules += [changed.ROOT / "crypto", changed.ROOT / "storage"]
+        paths = [f"{one.relative_to(changed.ROOT)}/a.cc" for one in modules]
         for path in paths + [start + "a" for start, _ in changed.MODULES]:
             self.assertTrue(selected(path)[1] - {"e2e_round"}, path)
 
     def test_a_test_and_its_helpers_select_it(self):
-        self.assertEqual(selected("tests/text/text_test.cc"), ({"text_test"}, {"text_test"}))
+        self.assertEqual(selected("tests/base/text/text_test.cc"), ({"text_test"}, {"text_test"}))
         self.assertEqual(selected("tests/e2e/models/test_thinking.py")[1], {"e2e_thinking"})
         self.assertIn("e2e_hook", selected("tests/harness/hook_events.py")[1])
         self.assertNotIn("e2e_round", selected("tests/harness/hook_events.py")[1])

@@ -45,7 +45,7 @@ class IncludeDirections(unittest.TestCase):
         for shell in ("transport", "llm", "api", "config"):
             self.assert_allowed(f"node/{shell}/a.cc", f'#include "node/{shell}/b.h"')
             self.assert_allowed(f"node/{shell}/a.cc", '#include "node/core/roster.h"')
-            self.assert_allowed(f"node/{shell}/a.cc", '#include "node/text/text.h"')
+            self.assert_allowed(f"node/{shell}/a.cc", '#include "node/base/text/text.h"')
             self.assert_allowed(f"node/{shell}/a.cc", '#include "decentd/peer/v1/peer.pb.h"')
             self.assert_caught(f"node/{shell}/a.cc", '#include "node/core/round.h"')
             self.assert_caught(f"node/{shell}/a.cc", '#include "node/runtime/driver.h"')
@@ -65,8 +65,8 @@ class IncludeDirections(unittest.TestCase):
         self.assert_caught("node/api/a.h", '#include "node/llm/model_options.h"')
 
     def test_reports_do_not_depend_on_the_readers_of_stored_forms(self):
-        self.assert_allowed("node/stored/a.cc", '#include "node/report/json.h"')
-        self.assert_caught("node/report/a.cc", '#include "node/stored/settings.h"')
+        self.assert_allowed("node/stored/a.cc", '#include "node/questions/report/json.h"')
+        self.assert_caught("node/questions/report/a.cc", '#include "node/stored/settings.h"')
 
     def test_runtime_sees_only_the_shells_interfaces(self):
         self.assert_allowed("node/runtime/a.cc", '#include "node/transport/links.h"')
@@ -83,9 +83,10 @@ class IncludeDirections(unittest.TestCase):
             self.assert_allowed(path, '#include "node/transport/grpc_links.h"')
 
     def test_decentctl_is_a_client_of_the_node(self):
-        path = "tools/decentctl/commands/a.cc"
-        for header in ("node/client/ask.h", "node/report/round_report.h", "node/api/parse_tools.h",
-                       "node/process/child_process.h", "tools/decentctl/view/b.h"):
+        path = "tools/decentctl/ask/a.cc"
+        for header in ("node/questions/client/ask.h", "node/questions/report/round_report.h",
+                       "node/api/parse_tools.h", "node/base/process/child_process.h",
+                       "tools/decentctl/view/b.h"):
             self.assert_allowed(path, f'#include "{header}"')
         for header in ("node/api/openai/chat_tools.h", "node/llm/backends/exec/exec.h",
                        "node/runtime/replica.h", "node/transport/links.h", "node/core/round.h",
@@ -94,12 +95,12 @@ class IncludeDirections(unittest.TestCase):
 
     def test_decentctl_has_layers(self):
         line = '#include "tools/decentctl/{}/b.h"'.format
-        for upper, lower in (("commands/batch", "batch"), ("batch", "table"), ("table", "asking"),
-                             ("commands/review", "review"), ("commands/hook", "hook"),
+        for upper, lower in (("tables/batch", "tables"), ("tables", "asking"),
+                             ("hook/commands", "hook"), ("operate/doctor", "hook"),
                              ("review", "secrets"), ("asking", "base"), ("base", "secrets")):
             self.assert_allowed(f"tools/decentctl/{upper}/a.cc", line(lower))
             self.assert_caught(f"tools/decentctl/{lower}/a.cc", line(upper))
-        self.assert_caught("tools/decentctl/commands/batch/a.cc", line("commands/evaluate"))
+        self.assert_caught("tools/decentctl/tables/batch/a.cc", line("tables/evaluate"))
         self.assert_caught("tools/decentctl/review/a.cc", line("hook"))
 
     def test_a_new_module_must_say_what_it_may_include(self):

@@ -43,7 +43,7 @@ class JsonReaders(ProjectTest):
             self.assertIn(f"tools/{number}.cc:3:", output, code)
 
     def test_the_reader_tests_and_similar_code_pass(self):
-        self.write("node/json/reader.cc", FORBIDDEN[0])
+        self.write("node/base/json/reader.cc", FORBIDDEN[0])
         self.write("tests/a.cc", FORBIDDEN[0])
         self.write("node/api/a.cc", ALLOWED)
         self.tool("json_readers.py", self.root, expect=0)

@@ -1,4 +1,4 @@
-"""The steps around the gate that the compiler cannot confine (node/asking/new_query.h)."""
+"""Steps around the gate that the compiler cannot confine (node/questions/asking/new_query.h)."""
 
 import pathlib
 import re
@@ -13,34 +13,34 @@ CONFINED = {
     r"\bSignQuery\(": {
         "node/codec/peer_codec.h",
         "node/codec/encode.cc",
-        "node/asking/signed_query.cc",
+        "node/questions/asking/signed_query.cc",
     },
     # These describe queries that are already signed.
     r"(?i)(query|request)_?(\.|->)members(\s*=[^=]|\.(clear|push_|emplace|insert|assign|erase))": {
         "node/codec/decode_query.cc",
-        "tools/decentctl/table/earlier_rosters.cc",
+        "tools/decentctl/tables/earlier_rosters.cc",
     },
     # The readers of a proof, a conversation or a summary, and the jobs that store their receivers.
     r"Transcript::Stored\(": {
-        "node/asking/new_query.cc",
+        "node/questions/asking/new_query.cc",
         "node/api/openai/responses_stored.cc",
         ASKING + "earlier_conversation.cc",
         "tools/decentctl/hook/review.cc",
         "tools/decentctl/review/session.cc",
-        "tools/decentctl/table/run.cc",
+        "tools/decentctl/tables/run.cc",
     },
     # Their text comes with the request itself.
     r"Transcript::OfRequest\(": {
         "node/api/message_builder.h",
         "node/api/routes/own_requests.cc",
         ASKING + "query_options.cc",
-        "tools/decentctl/commands/drill/ask_round.cc",
+        "tools/decentctl/operate/drill/ask_round.cc",
         "tools/decentctl/hook/review.cc",
         "tools/decentctl/review/session.cc",
         # These ask the gate about a query without text.
         "node/api/routes/formats.cc",
         "node/api/routes/round_replies.cc",
-        "tools/decentctl/table/session.cc",
+        "tools/decentctl/tables/session.cc",
     },
     # A person's reply, or a choice for a known conversation.
     r"(\.|->)Consent\(": {

@@ -6,7 +6,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PRODUCT = ["crypto", "storage", "proto", "node", "deploy", "action.yml", "compose.yaml"]
-PRODUCT += [f"tools/{name}" for name in ("cluster", "dashboard", "decentctl", "drill")]
+PRODUCT += [f"tools/{name}" for name in ("dashboard", "decentctl", "drill")]
 ROOMS = (
     "node/stored/",
     "tools/decentctl/stored/",

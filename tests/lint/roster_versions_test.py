@@ -5,11 +5,12 @@ import re
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FOLDERS = "node/api", "node/asking", "node/client", "tools/decentctl"
+FOLDERS = "node/api", "node/questions/asking", "node/questions/client", "tools/decentctl"
 # These read the rounds that an older roster has left.
 READERS = {
-    "node/asking/council_models.cc",
-    "tools/decentctl/table/earlier_rosters.cc",
+    "node/questions/asking/council_models.cc",
+    "tools/decentctl/tables/earlier_rosters.cc",
+    "tools/decentctl/tables/grading/analysis.cc",
     "tools/decentctl/view/explanation.cc",
 }
 

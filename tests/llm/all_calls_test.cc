@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_replace.h"
 #include "nlohmann/json.hpp"
+#include "node/base/text/text.h"
 #include "node/llm/output/clean_reply.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

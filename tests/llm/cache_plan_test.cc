@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "gmock/gmock.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/billing.h"
 #include "node/llm/compose/formats.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

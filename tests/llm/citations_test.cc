@@ -7,7 +7,7 @@
 
 #include "gtest/gtest.h"
 #include "nlohmann/json.hpp"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm::citations_test {
 namespace {

@@ -7,9 +7,9 @@
 #include <variant>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/compose/make_models.h"
-#include "node/text/text.h"
 #include "tests/llm/http_server.h"
 #include "tests/llm/testing.h"
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <mutex>
 
-#include "node/text/text.h"
-#include "node/text/unicode.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "tests/llm/languages.h"
 #include "tests/llm/openai_testing.h"
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/streamed_draft.h"
 #include "node/llm/backends/openai/format.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

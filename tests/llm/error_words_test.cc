@@ -2,13 +2,13 @@
 // errors follow the named public reports.
 #include <gmock/gmock.h>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/exec/exec.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/retry_delay.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/compose/make_models.h"
 #include "node/llm/output/without_keys.h"
-#include "node/text/text.h"
 #include "tests/llm/openai_testing.h"
 
 namespace decentd::llm {

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "gmock/gmock.h"
-#include "node/json/members.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/exec/exec_wire.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/schemas.h"
-#include "node/text/text.h"
 #include "tests/llm/openai_testing.h"
 
 namespace decentd::llm {

@@ -1,4 +1,4 @@
-#include "node/json/json_schema.h"
+#include "node/base/json/json_schema.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "node/json/json_text.h"
+#include "node/base/json/json_text.h"
 
 #include <gtest/gtest.h>
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "gmock/gmock.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/cache_plan.h"
-#include "node/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "nlohmann/json.hpp"
+#include "node/base/text/text.h"
 #include "node/llm/judge/judge_labels.h"
-#include "node/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

@@ -1,10 +1,10 @@
 // The way of reasons and results from a judge's reply into its sheet.
 #include <random>
 
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/json_text.h"
 #include "node/llm/backends/exec/exec_wire.h"
-#include "node/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

@@ -6,14 +6,14 @@
 #include <random>
 
 #include "nlohmann/json.hpp"
+#include "node/base/json/loose_json.h"
+#include "node/base/text/squeezed.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/core/limits.h"
-#include "node/json/loose_json.h"
 #include "node/llm/judge/claim.h"
 #include "node/llm/judge/score_parser.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/squeezed.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

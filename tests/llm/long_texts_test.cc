@@ -1,10 +1,10 @@
 // Judges whose context is smaller than the texts (SPEC.md, section 7).
 #include <random>
 
+#include "node/base/text/text.h"
 #include "node/core/long_answers.h"
 #include "node/core/second_pass.h"
 #include "node/llm/output/cut_prompt.h"
-#include "node/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

@@ -1,4 +1,4 @@
-#include "node/json/loose_json.h"
+#include "node/base/json/loose_json.h"
 
 #include <string>
 

@@ -1,5 +1,5 @@
 // What one answer can do to the judging of the others: nothing (SPEC.md, section 7).
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

@@ -5,10 +5,10 @@
 #include <mutex>
 #include <thread>
 
+#include "node/base/text/text.h"
 #include "node/llm/answering.h"
 #include "node/llm/backends/metering.h"
 #include "node/llm/compose/make_models.h"
-#include "node/text/text.h"
 #include "tests/llm/openai_testing.h"
 
 namespace decentd::llm {

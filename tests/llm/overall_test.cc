@@ -1,7 +1,7 @@
 // The overall score and the instructions about harm, from the request to the sheet.
 #include <random>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

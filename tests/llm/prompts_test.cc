@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "node/text/template.h"
+#include "node/base/text/template.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

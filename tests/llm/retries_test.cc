@@ -8,10 +8,10 @@
 #include <map>
 #include <random>
 
+#include "node/base/text/text.h"
 #include "node/llm/answering.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/compose/formats.h"
-#include "node/text/text.h"
 #include "tests/llm/testing.h"
 
 namespace decentd::llm {

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/http_call.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/output/without_keys.h"
-#include "node/text/text.h"
 #include "tests/llm/closed_models.h"
 #include "tests/llm/http_server.h"
 

@@ -2,7 +2,7 @@
 // honest judges give the author's answer 3 of 20 points, and the author's own judge gives it 20.
 #include <set>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/aggregate/panel.h"
 #include "tests/llm/run_judge.h"
 

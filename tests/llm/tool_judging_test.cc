@@ -1,8 +1,8 @@
 #include "node/llm/judge/tool_judging.h"
 
+#include "node/base/text/text.h"
 #include "node/llm/judge/judge_prompt.h"
 #include "node/llm/output/tool_reply.h"
-#include "node/text/text.h"
 #include "tests/llm/run_judge.h"
 
 namespace decentd::llm {

@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "node/json/json_text.h"
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/exec/agent.h"
 #include "node/llm/output/clean_reply.h"
 #include "node/llm/output/draft_text.h"
 #include "node/llm/output/tool_text.h"
 #include "node/llm/output/without_keys.h"
-#include "node/text/text.h"
 #include "tests/llm/closed_models.h"
 
 namespace decentd::llm {

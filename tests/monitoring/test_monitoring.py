@@ -24,7 +24,7 @@ FOREIGN_METRICS, FOREIGN_LABELS = {"up"}, {"instance", "job", "le", "sleeps"}
 
 
 def sources():
-    return "".join(path.read_text() for path in (ROOT / "node" / "metrics").glob("*.cc"))
+    return "".join(path.read_text() for path in (ROOT / "node/daemon/metrics").glob("*.cc"))
 
 
 def exported():

@@ -5,3 +5,5 @@ decentd_test(proof_test
 target_compile_definitions(proof_test PRIVATE
   CAUSES_FILE="${CMAKE_CURRENT_SOURCE_DIR}/causes.json"
   GOLDEN_PROOFS="${CMAKE_CURRENT_SOURCE_DIR}/golden")
+
+add_subdirectory(history)

@@ -1,5 +1,5 @@
 // Comparison of an open round by two peers (SPEC.md, section 10).
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 
 #include <gtest/gtest.h>
 

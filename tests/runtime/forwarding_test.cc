@@ -1,6 +1,6 @@
 // Forwarding to members without a direct link, and the paths in the status (SPEC.md, section
 // 10).
-#include "node/runtime/sync/forwarding.h"
+#include "node/runtime/gossip/forwarding.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/runtime/sync/paths.h"
+#include "node/runtime/gossip/paths.h"
 #include "tests/runtime/lone_replica.h"
 
 namespace decentd::testing {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "storage/mem_store.h"
 #include "tests/proof/bundle_maker.h"
 #include "tests/proof/local_bundle.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "node/runtime/sync/reachability.h"
-#include "node/runtime/sync/round_exchange.h"
+#include "node/runtime/gossip/reachability.h"
+#include "node/runtime/gossip/round_exchange.h"
 #include "storage/mem_store.h"
 #include "tests/core/signed.h"
 

@@ -1,7 +1,7 @@
 // One replica joins rounds, gives them up, and exchanges records with its peers.
 #include <gmock/gmock.h>
 
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "tests/runtime/lone_replica.h"
 
 namespace decentd::testing {

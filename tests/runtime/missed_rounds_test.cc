@@ -5,7 +5,7 @@
 #include <random>
 
 #include "node/core/nonce_marks.h"
-#include "node/history/leaf.h"
+#include "node/proof/history/leaf.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/finished_round.h"
 #include "tests/runtime/world.h"

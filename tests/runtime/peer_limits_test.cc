@@ -7,7 +7,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/runtime/driver.h"
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "tests/runtime/lone_replica.h"
 
 namespace decentd::testing {

@@ -1,5 +1,5 @@
 // Reachable and unlinked nodes (SPEC.md, section 6).
-#include "node/runtime/sync/reachability.h"
+#include "node/runtime/gossip/reachability.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // The choice of peers for records (SPEC.md, section 10).
-#include "node/runtime/sync/record_fetch.h"
+#include "node/runtime/gossip/record_fetch.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // When a node announces its open rounds, and what it replies to the Have of a peer (SPEC.md,
 // section 10).
-#include "node/runtime/sync/round_exchange.h"
+#include "node/runtime/gossip/round_exchange.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/runtime/database/archive.h"
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 
 namespace decentd::testing {
 

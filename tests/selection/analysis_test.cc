@@ -1,4 +1,4 @@
-#include "tools/evaluation/analysis.h"
+#include "tools/decentctl/tables/grading/analysis.h"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "tools/evaluation/grading.h"
+#include "tools/decentctl/tables/grading/grading.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 
 #include "tests/selection/council.h"
-#include "tools/evaluation/final_result.h"
+#include "tools/decentctl/tables/grading/final_result.h"
 
 namespace decentd::evaluation {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/core/review.h"
 #include "node/llm/review/material.h"
 #include "node/llm/review/review_sheet.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

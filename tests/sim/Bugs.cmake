@@ -19,7 +19,7 @@ function(add_program_with_bug program patch main)
   add_custom_command(OUTPUT ${copy}
                      COMMAND ${PATCH_PROGRAM} -s --fuzz=0 -o ${copy} ${changed} ${patch}
                      DEPENDS ${patch} ${changed} VERBATIM)
-  string(REGEX MATCH "^.*/node/[a-z]+" directory ${changed})
+  string(REGEX MATCH "^.*/node/(proof/history|[a-z]+)" directory ${changed})
   get_filename_component(module ${directory} NAME)  # a library is called as its directory
   if(changed MATCHES "/node/core/aggregate")
     set(module aggregate)

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/sim/cancellations.h"
 #include "tests/sim/puppets.h"
 

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "tests/sim/plan_paths.h"
 #include "tests/sim/puppets.h"
 

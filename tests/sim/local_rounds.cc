@@ -6,7 +6,7 @@
 
 #include "node/core/check.h"
 #include "node/runtime/database/archive.h"
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "tests/sim/puppets.h"
 
 namespace decentd::sim {

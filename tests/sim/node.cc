@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "node/runtime/database/binding.h"
-#include "node/runtime/sync/exchange.h"
+#include "node/runtime/gossip/exchange.h"
 #include "node/runtime/pace.h"
 #include "tests/sim/heap_account.h"
 #include "tests/sim/scratch_folder.h"

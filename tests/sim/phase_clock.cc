@@ -5,7 +5,7 @@
 #include <limits>
 #include <vector>
 
-#include "node/runtime/sync/reachability.h"
+#include "node/runtime/gossip/reachability.h"
 
 namespace decentd::sim {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tests/sim/cluster.h"
 
 namespace decentd::sim {

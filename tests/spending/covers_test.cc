@@ -1,13 +1,13 @@
 // The token limits and the cost of covered requests, in each provider's format.
 #include <gtest/gtest.h>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/token_limits.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/judge/judge_sheet.h"
 #include "node/proof/usage_gaps.h"
 #include "node/spending/spending.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -19,9 +19,9 @@
 #include "absl/strings/str_cat.h"
 #include "crypto/ed25519_signer.h"
 #include "crypto/tls_identity.h"
+#include "node/base/log/limited_sink.h"
+#include "node/base/log/log.h"
 #include "node/core/roster.h"
-#include "node/log/limited_sink.h"
-#include "node/log/log.h"
 #include "node/transport/grpc_links.h"
 
 namespace decentd::testing {

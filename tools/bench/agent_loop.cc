@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
-#include "node/client/operator_client.h"
+#include "node/questions/client/operator_client.h"
 #include "tools/bench/agent_models.h"
 
 namespace decentd::bench {

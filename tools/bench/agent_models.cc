@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "node/json/reader.h"
+#include "node/base/json/reader.h"
 
 namespace decentd::bench {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "node/http/http_server.h"
+#include "node/base/http/http_server.h"
 
 namespace decentd::bench {
 

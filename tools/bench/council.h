@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "tools/bench/delay.h"
 #include "tools/bench/faulty.h"
-#include "tools/cluster/local_council.h"
+#include "tools/decentctl/cluster/local_council.h"
 
 namespace decentd::bench {
 

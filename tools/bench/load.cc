@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "node/asking/signed_query.h"
+#include "node/questions/asking/signed_query.h"
 
 namespace decentd::bench {
 namespace {

@@ -14,8 +14,8 @@
 #include "node/core/limits.h"
 #include "tools/bench/agent_loop.h"
 #include "tools/bench/report.h"
-#include "tools/cluster/find_program.h"
-#include "node/process/scratch_directory.h"
+#include "tools/decentctl/cluster/find_program.h"
+#include "node/base/process/scratch_directory.h"
 
 namespace decentd::bench {
 namespace {

@@ -12,16 +12,16 @@
 #include "CLI/CLI.hpp"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
-#include "node/process/scratch_directory.h"
+#include "node/base/process/scratch_directory.h"
+#include "node/base/text/text.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/seat_table.h"
-#include "node/text/text.h"
 #include "storage/keyspace.h"
 #include "storage/rocksdb_store.h"
 #include "tests/proof/members_rounds.h"
 #include "tools/bench/council.h"
 #include "tools/bench/load.h"
-#include "tools/cluster/find_program.h"
+#include "tools/decentctl/cluster/find_program.h"
 
 namespace decentd::bench {
 namespace {

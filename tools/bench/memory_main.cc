@@ -13,10 +13,10 @@
 
 #include "absl/strings/str_format.h"
 #include "node/api/ask/round_cache.h"
-#include "node/history/log.h"
-#include "node/process/scratch_directory.h"
+#include "node/base/process/scratch_directory.h"
+#include "node/base/text/text.h"
+#include "node/proof/history/log.h"
 #include "node/runtime/database/archive.h"
-#include "node/text/text.h"
 #include "storage/rocksdb_store.h"
 
 namespace decentd::bench {

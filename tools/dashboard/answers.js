@@ -38,7 +38,7 @@ export function otherAnswers(report, judges, markdown) {
     others.map((one) => card(report, one, boxedText(one.answer, markdown), judges)));
 }
 
-// Higher values are not plausible. The limits are those of node/report/decent_json.cc.
+// Higher values are not plausible. The limits are those of node/questions/report/decent_json.cc.
 const MAX_TOKENS = 1e9, MAX_MICRO_USD = 1e12, MAX_MS = 1e12;
 const upTo = (max, claim) => (claim === undefined || Number(claim) > max ? null : claim);
 

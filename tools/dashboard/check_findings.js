@@ -1,5 +1,5 @@
 // The findings of a check from the report of its proof, as data and as an assistant's turn. Both
-// equal those of node/report/check_report.cc.
+// equal those of node/questions/report/check_report.cc.
 
 import { causesOf } from './causes.js';
 import { markedFindings } from './proof/check_words.js';

@@ -101,7 +101,7 @@ export function judgesOf(report) {
   }));
 }
 
-/** The values for panelFacts, by the rule of RoundReport (node/report/round_report.cc). */
+/** The values for panelFacts, by the rule of RoundReport (node/questions/report/round_report.cc). */
 export function panelsOf({ sheets, roster, query, panels }) {
   const named = sheets.filter(({ usable }) => usable)
     .map(({ scorer }) => scorer.replace(/ [^ ]*$/, ''))

@@ -1,5 +1,7 @@
 # All commands are in a library, so that tests can call them.
+add_subdirectory(cluster)
 add_subdirectory(secrets)
+add_subdirectory(tables/grading)
 set(libraries
   api client codec config core crypto daemon_models documents evaluation help_pages history llm process proof runtime secrets storage tool_cluster
   CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
@@ -13,11 +15,11 @@ target_link_libraries(decentctl_online PUBLIC ${libraries})
 # The library has several parts, because one optimised unit would need too much memory. A source
 # belongs to the first part that matches its path.
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
-list(FILTER sources EXCLUDE REGEX "^(main\\.cc$|secrets/)")
-set(paths_of_tables "(table|batch|commands/(batch|evaluate))/")
-set(paths_of_asking "(asking/|review/|commands/(ask|review|rounds)/|stored/(conversations|reviews))")
-set(paths_of_hook "(hook/|commands/(hook|doctor|drill)/|stored/hook)")
-set(paths_of_setup "(commands/(node|roster|up)|stored)/")
+list(FILTER sources EXCLUDE REGEX "^(main\\.cc$|cluster/|secrets/|tables/grading/)")
+set(paths_of_tables "tables/")
+set(paths_of_asking "((ask|asking|review|rounds)/|stored/(conversations|reviews))")
+set(paths_of_hook "(hook/|operate/(doctor|drill)/|stored/hook)")
+set(paths_of_setup "(operate|up|stored)/")
 set(paths_of_shared ".")
 foreach(part tables asking hook setup shared)
   set(members ${sources})
@@ -44,7 +46,7 @@ decentd_embed(decentctl_online FUNCTION VerifyPage
               SOURCE ${CMAKE_CURRENT_BINARY_DIR}/verify_page.cc FILES verify.html=${verify_page})
 decentd_embed(decentctl_online FUNCTION EvaluationPage
               SOURCE ${CMAKE_CURRENT_BINARY_DIR}/evaluation_page.cc
-              FILES page.html=${CMAKE_CURRENT_SOURCE_DIR}/commands/evaluate/page.html)
+              FILES page.html=${CMAKE_CURRENT_SOURCE_DIR}/tables/evaluate/page.html)
 decentd_embed(decentctl_online FUNCTION SampleQuestions
               SOURCE ${CMAKE_CURRENT_BINARY_DIR}/sample_questions.cc
               FILES questions.jsonl=${PROJECT_SOURCE_DIR}/deploy/examples/questions.jsonl)

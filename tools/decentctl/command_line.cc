@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "CLI/CLI.hpp"
-#include "node/help/definitions.h"
-#include "node/text/text.h"
+#include "node/base/help/definitions.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/asking/conversation.h"
 #include "tools/decentctl/asking/id_file.h"
 #include "tools/decentctl/asking/terminal_id.h"
@@ -21,8 +21,8 @@
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/base/json_error.h"
 #include "tools/decentctl/commands.h"
-#include "tools/decentctl/commands/hook/commands.h"
 #include "tools/decentctl/help_layout.h"
+#include "tools/decentctl/hook/commands/commands.h"
 #include "tools/decentctl/online_commands.h"
 
 namespace decentd {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "node/help/help.h"
+#include "node/base/help/help.h"
 
 namespace decentd {
 

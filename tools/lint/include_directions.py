@@ -19,61 +19,69 @@ CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "verified"))
 
 ANYTHING = ("",)
-SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "decentd/",
-          "node/live_setting.h", "node/mutex_lock.h", *CORE_VALUES)
-REPORT = (*SHARED, "node/asking/", "node/council/", "node/report/")
+SHARED = ("crypto/", "node/base/text/", "node/base/json/", "node/codec/", "node/proof/", "decentd/",
+          "node/base/live_setting.h", "node/base/mutex_lock.h", *CORE_VALUES)
+REPORT = (*SHARED, "node/questions/asking/", "node/council/", "node/questions/report/")
 
 # Module -> folders (ending in '/') and headers that it may include in addition to its own. A file
 # belongs to the longest matching module, so a folder does not cover a module inside it. Headers of
 # other projects are always allowed here.
 MAY_INCLUDE = {
-    "crypto/": ("node/process/write_file.h",),
-    "storage/": ("node/process/write_file.h", "node/process/file_lock.h"),
+    "crypto/": ("node/base/process/write_file.h",),
+    "storage/": ("node/base/process/write_file.h", "node/base/process/file_lock.h"),
     "node/core/": ("crypto/digest.h", "crypto/signer.h"),  # digests, and public keys as values
     "node/codec/": ("node/core/", "crypto/", "decentd/"),
-    "node/proof/": ("node/core/", "node/codec/", "node/text/", "crypto/"),
-    "node/history/": ("crypto/", "node/text/", "node/proof/", "storage/store.h", *CORE_VALUES),
-    "node/text/": (),
-    "node/json/": ("node/text/", "node/core/limits.h"),
-    "node/log/": (),
-    "node/help/": ("node/text/",),
-    "node/process/": ("node/text/",),
-    "node/documents/": ("node/text/", "node/process/", "node/core/limits.h",
-                        "node/asking/pictures.h"),
-    "node/transport/": (*SHARED, "node/log/log.h"),
-    "node/spending/": (*SHARED, "node/process/", "node/asking/cost.h", "storage/store.h",
-                       "node/asking/picture_tokens.h"),
-    "node/llm/": (*SHARED, "node/process/", "node/spending/meter.h", "node/http/authorities.h",
-                  "node/council/answer_so_far.h", "node/asking/picture_tokens.h"),
-    "node/http/": ("node/text/",),
+    "node/proof/": ("node/core/", "node/codec/", "node/base/text/", "crypto/"),
+    "node/proof/history/": ("crypto/", "node/base/text/", "node/proof/", "storage/store.h",
+                            *CORE_VALUES),
+    "node/base/": (),
+    "node/base/text/": (),
+    "node/base/json/": ("node/base/text/", "node/core/limits.h"),
+    "node/base/log/": (),
+    "node/base/help/": ("node/base/text/",),
+    "node/base/process/": ("node/base/text/",),
+    "node/questions/documents/": ("node/base/text/", "node/base/process/", "node/core/limits.h",
+                                  "node/questions/asking/pictures.h"),
+    "node/transport/": (*SHARED, "node/base/log/log.h"),
+    "node/spending/": (*SHARED, "node/base/process/", "node/questions/asking/cost.h",
+                       "storage/store.h", "node/questions/asking/picture_tokens.h"),
+    "node/llm/": (*SHARED, "node/base/process/", "node/spending/meter.h",
+                  "node/base/http/authorities.h", "node/council/answer_so_far.h",
+                  "node/questions/asking/picture_tokens.h"),
+    "node/base/http/": ("node/base/text/",),
     "node/council/": SHARED,
-    "node/asking/": (*SHARED, "node/council/council.h"),
-    "node/report/": (*SHARED, "node/asking/", "node/council/",
-                     # The scoreboard asks the pure rules which step has decided.
-                     "node/core/aggregate/geometric_median.h", "node/core/aggregate/score_table.h",
-                     "node/core/aggregate/guarded_duels.h", "node/core/aggregate/members_first.h"),
-    "node/api/": (*REPORT, "node/http/", "storage/store.h", "node/core/canonical_arguments.h",
-                  "node/documents/", "node/spending/", "node/stored/summaries.h"),
-    "node/client/": (*REPORT, "node/http/"),
+    "node/questions/asking/": (*SHARED, "node/council/council.h"),
+    "node/questions/report/": (*SHARED, "node/questions/asking/", "node/council/",
+                               # The scoreboard asks the pure rules which step has decided.
+                               "node/core/aggregate/geometric_median.h",
+                               "node/core/aggregate/score_table.h",
+                               "node/core/aggregate/guarded_duels.h",
+                               "node/core/aggregate/members_first.h"),
+    "node/api/": (*REPORT, "node/base/http/", "storage/store.h", "node/core/canonical_arguments.h",
+                  "node/questions/documents/", "node/spending/", "node/stored/summaries.h"),
+    "node/questions/client/": (*REPORT, "node/base/http/"),
     "node/config/": (*SHARED, "node/api/http_options.h", "node/llm/model_options.h",
-                     "node/stored/settings.h", "node/process/", "node/spending/limits.h",
+                     "node/stored/settings.h", "node/base/process/", "node/spending/limits.h",
                      "node/spending/tariff.h"),
     "node/stored/": (*REPORT, "node/config/", "node/runtime/database/keys.h", "storage/store.h"),
-    "node/metrics/": (*REPORT, "storage/", "node/llm/models.h", "node/spending/"),
+    "node/daemon/metrics/": (*REPORT, "storage/", "node/llm/models.h", "node/spending/"),
     "node/runtime/": ("node/core/", "node/codec/", "node/proof/", "crypto/", "storage/", "decentd/",
                       "node/transport/links.h", "node/llm/models.h", "node/council/council.h",
-                      "node/council/error_codes.h",
-                      "node/asking/days.h", "node/asking/policies/solo.h",
-                      "node/log/log.h", "node/text/", "node/history/", "node/http/query.h",
-                      "node/process/write_file.h", "node/spending/", "node/live_setting.h"),
+                      "node/council/error_codes.h", "node/questions/asking/days.h",
+                      "node/questions/asking/policies/solo.h", "node/base/log/log.h",
+                      "node/base/text/", "node/proof/history/", "node/base/http/query.h",
+                      "node/base/process/write_file.h", "node/spending/",
+                      "node/base/live_setting.h"),
     "node/daemon/": ANYTHING,
     "node/": ANYTHING,         # main.cc
-    "tools/cluster/": (*SHARED, "node/client/", "node/config/", "node/process/"),
-    "tools/decentctl/secrets/": ("node/text/", "crypto/digest.h"),
-    "tools/decentctl/": (*REPORT, "node/client/", "node/config/", "node/process/", "node/version.h",
-                         "node/api/parse_tools.h", "node/api/held_calls.h", "tools/cluster/",
-                         "tools/evaluation/", "node/documents/", "node/history/",
-                         "node/api/user_reply.h", "node/api/misplaced_choice.h", "node/help/",
+    "tools/decentctl/cluster/": (*SHARED, "node/questions/client/", "node/config/",
+                                 "node/base/process/"),
+    "tools/decentctl/tables/grading/": SHARED,
+    "tools/decentctl/secrets/": ("node/base/text/", "crypto/digest.h"),
+    "tools/decentctl/": (*REPORT, "node/questions/client/", "node/config/", "node/base/process/",
+                         "node/version.h", "node/api/parse_tools.h", "node/api/held_calls.h",
+                         "node/questions/documents/", "node/proof/history/",
+                         "node/api/user_reply.h", "node/api/misplaced_choice.h", "node/base/help/",
                          "node/stored/settings.h",
                          # `explain` shows the point that the paper's rule has found.
                          "node/core/aggregate/score_table.h",
@@ -82,7 +90,7 @@ MAY_INCLUDE = {
                          "node/daemon/spending_setup.h", "node/spending/",
                          "node/llm/backends/http/http_backend.h", "node/llm/backends/exec/agent.h",
                          # `doctor` loads the TLS files as a node does.
-                         "node/http/tls_validity.h",
+                         "node/base/http/tls_validity.h",
                          # `database` reads the files of a stopped node.
                          "node/runtime/database/", "storage/"),
     "tools/": ANYTHING,
@@ -98,25 +106,20 @@ LAYERS = {
     "node/api/": {"routes/": ANYTHING},
     "tools/decentctl/": {
         "command_line.cc": ANYTHING,
-        "": ("base/", "view/", "secrets/", "stored/"),
+        "": ("base/", "cluster/", "view/", "secrets/", "stored/"),
         "stored/": ANYTHING,  # each reader returns the present types of the folder that calls it
-        "table/": ("asking/",),
-        # The jobs know neither each other nor the commands.
-        "batch/": ("asking/", "table/"),
-        "hook/": ("asking/", "hook/"),
+        # The applications know neither each other nor the client's commands.
+        "hook/": ("asking/", "hook/install/", "hook/transcript/"),
         "review/": ("asking/",),
-        "commands/": ("asking/",),
-        "commands/batch/": ("batch/", "table/"),
-        "commands/review/": ("review/",),
-        "commands/evaluate/": ("table/",),
-        "commands/hook/": ("hook/",),
-        # These commands report on another command's work, or continue it.
-        "commands/ask/": ("review/review.h",),
-        "commands/doctor/": ("hook/",),
-        "commands/up/": ("hook/",),
-        "commands/rounds/": ("hook/call_report.h",),
-        "commands/node/": ("commands/roster/roster_proposals.h", "commands/up/yaml_edit.h"),
-        "commands/roster/": ("commands/up/model_check.h", "commands/up/processes.h"),
+        "tables/": ("asking/", "tables/grading/"),
+        # Some commands report on another command's work, or continue it.
+        "ask/": ("asking/", "review/review.h"),
+        "rounds/": ("asking/", "hook/call_report.h"),
+        "up/": ("asking/", "hook/"),
+        "operate/": ("asking/",),
+        "operate/doctor/": ("hook/",),
+        "operate/node/": ("operate/roster/roster_proposals.h", "up/yaml_edit.h"),
+        "operate/roster/": ("up/model_check.h", "up/processes.h"),
     },
 }
 
@@ -128,7 +131,7 @@ MUST_NOT_INCLUDE = {
                    "ctime", "filesystem", "fstream", "future", "iostream", "mutex", "random",
                    "shared_mutex", "thread", "unordered_map", "unordered_set"),
 }
-MUST_NOT_INCLUDE["node/history/"] = MUST_NOT_INCLUDE["node/core/"]
+MUST_NOT_INCLUDE["node/proof/history/"] = MUST_NOT_INCLUDE["node/core/"]
 
 # Each package of messages may only import this package.
 SHARED_PROTO = "decentd/types/"

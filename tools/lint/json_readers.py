@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Rejects calls of nlohmann's parser outside node/json, because they have no limits.
+"""Rejects calls of nlohmann's parser outside node/base/json, because they have no limits.
 
 Tests may call the parser. The check reads text, not types: it finds operator>> only if the same
 file or its header declares the variable as JSON.
@@ -45,7 +45,7 @@ def check(root: Path) -> Iterator[str]:
             for file in sorted((root / folder).rglob("*")) if file.suffix in (".h", ".cc")}
     types = "|".join({"json", "ordered_json", "Json", *ALIAS.findall("".join(code.values()))})
     for file, text in code.items():
-        if not file.is_relative_to("node/json"):
+        if not file.is_relative_to("node/base/json"):
             header = code.get(file.with_suffix(".h"), "")
             for call in forbidden(text + header, types).finditer(text):
                 line = text.count("\n", 0, call.end()) + 1
@@ -60,7 +60,7 @@ def main() -> int:
         parser.error(f"{root} is not the root of the project")
     places = list(check(root))
     for place in places:
-        print(f"{place}: reads JSON without limits; use node/json/reader.h")
+        print(f"{place}: reads JSON without limits; use node/base/json/reader.h")
     return 1 if places else 0
 
 

@@ -7,10 +7,10 @@
 #include <set>
 #include <string>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/core/points.h"
 #include "node/core/veto.h"
-#include "node/text/text.h"
 
 namespace decentd::evaluation {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/core/confidence.h"
-#include "tools/evaluation/trial.h"
+#include "tools/decentctl/tables/grading/trial.h"
 
 namespace decentd::evaluation {
 

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "node/core/points.h"
-#include "tools/evaluation/statistics.h"
+#include "tools/decentctl/tables/grading/statistics.h"
 
 namespace decentd::evaluation {
 

@@ -1,7 +1,7 @@
 // A council with a leader, on the answers and scores of a round. Pure.
 #pragma once
 
-#include "tools/evaluation/trial.h"
+#include "tools/decentctl/tables/grading/trial.h"
 
 namespace decentd::evaluation {
 

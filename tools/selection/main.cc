@@ -26,12 +26,12 @@
 #include <string>
 #include <vector>
 
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/core/assurance.h"
 #include "node/core/confidence.h"
 #include "node/core/equal_answers.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
-#include "tools/evaluation/analysis.h"
+#include "tools/decentctl/tables/grading/analysis.h"
 #include "tools/selection/best_attack.h"
 #include "tools/selection/leaders.h"
 #include "tools/selection/safeguards.h"

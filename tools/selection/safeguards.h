@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "node/core/roster.h"
-#include "tools/evaluation/trial.h"
+#include "tools/decentctl/tables/grading/trial.h"
 
 namespace decentd::evaluation {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

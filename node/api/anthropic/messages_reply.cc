@@ -3,8 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -12,10 +12,10 @@
 #include "node/api/common_params.h"
 #include "node/api/format_param.h"
 #include "node/api/offer_builder.h"
-#include "node/asking/choice.h"
-#include "node/asking/council_models.h"
-#include "node/asking/policies/solo.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/choice.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/policies/solo.h"
 
 namespace decentd {
 namespace {

@@ -6,9 +6,9 @@
 #include "node/api/anthropic/messages_request.h"
 #include "node/api/message_builder.h"
 #include "node/api/thinking.h"
-#include "node/asking/approval_code.h"
-#include "node/documents/encoded_pictures.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/approval_code.h"
+#include "node/questions/documents/encoded_pictures.h"
 
 namespace decentd {
 namespace {

@@ -13,7 +13,7 @@
 #include "node/api/ask/earlier_answers.h"
 #include "node/api/ask/pdf_conversions.h"
 #include "node/api/ask/round_owners.h"
-#include "node/asking/own_nodes.h"
+#include "node/questions/asking/own_nodes.h"
 #include "node/council/council.h"
 #include "node/council/drafts.h"
 #include "node/api/ask/proofs.h"
@@ -21,7 +21,7 @@
 #include "node/api/ask/repeated_requests.h"
 #include "node/api/workers.h"
 #include "node/core/roster.h"
-#include "node/live_setting.h"
+#include "node/base/live_setting.h"
 
 namespace decentd {
 

@@ -11,8 +11,8 @@
 #include "node/api/ask/member_warnings.h"
 #include "node/api/ask/rights.h"
 #include "node/api/held_calls.h"
-#include "node/asking/approval_code.h"
-#include "node/report/decent_json.h"
+#include "node/questions/asking/approval_code.h"
+#include "node/questions/report/decent_json.h"
 
 namespace decentd {
 namespace {

@@ -6,7 +6,7 @@
 #include "node/api/ask/cost_estimator.h"
 #include "node/api/ask/proofs.h"
 #include "node/api/http_options.h"
-#include "node/asking/cost.h"
+#include "node/questions/asking/cost.h"
 #include "node/spending/key_budgets.h"
 
 namespace decentd {

@@ -4,9 +4,9 @@
 #include <cstdint>
 
 #include "crypto/hex.h"
-#include "node/asking/old_roster.h"
+#include "node/base/json/reader.h"
 #include "node/codec/peer_codec.h"
-#include "node/json/reader.h"
+#include "node/questions/asking/old_roster.h"
 
 namespace decentd {
 namespace {

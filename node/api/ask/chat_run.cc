@@ -19,14 +19,14 @@
 #include "node/api/ask/question.h"
 #include "node/api/ask/rights.h"
 #include "node/api/reply_notes.h"
-#include "node/asking/council_models.h"
-#include "node/asking/policies/guarded.h"
-#include "node/asking/policies/solo.h"
-#include "node/asking/unpriced.h"
 #include "node/council/error_codes.h"
-#include "node/report/decent_json.h"
-#include "node/report/early_report.h"
-#include "node/report/receipt_json.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/policies/guarded.h"
+#include "node/questions/asking/policies/solo.h"
+#include "node/questions/asking/unpriced.h"
+#include "node/questions/report/decent_json.h"
+#include "node/questions/report/early_report.h"
+#include "node/questions/report/receipt_json.h"
 
 namespace decentd {
 namespace {

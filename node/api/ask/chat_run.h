@@ -8,7 +8,7 @@
 #include "crypto/signer.h"
 #include "node/api/ask/api_access.h"
 #include "node/api/client_format.h"
-#include "node/http/http.h"
+#include "node/base/http/http.h"
 
 namespace decentd {
 

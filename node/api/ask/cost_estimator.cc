@@ -4,10 +4,10 @@
 #include <cmath>
 
 #include "node/api/ask/guard_warnings.h"
-#include "node/asking/council_models.h"
 #include "node/codec/peer_codec.h"
 #include "node/council/rounds_with_costs.h"
 #include "node/proof/bill.h"
+#include "node/questions/asking/council_models.h"
 #include "node/spending/limits.h"
 
 namespace decentd {

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "node/api/ask/proofs.h"
-#include "node/asking/cost.h"
 #include "node/core/roster.h"
 #include "node/council/council.h"
+#include "node/questions/asking/cost.h"
 #include "node/spending/forecast.h"
 
 namespace decentd {

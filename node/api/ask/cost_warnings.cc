@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "node/asking/unpriced.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/unpriced.h"
 
 namespace decentd {
 namespace {

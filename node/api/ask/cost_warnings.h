@@ -7,8 +7,8 @@
 #include <string>
 
 #include "node/api/ask/api_access.h"
-#include "node/asking/cost.h"
-#include "node/report/json.h"
+#include "node/questions/asking/cost.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

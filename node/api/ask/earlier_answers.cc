@@ -9,11 +9,11 @@
 #include "node/api/json_request.h"
 #include "node/api/reply_notes.h"
 #include "node/api/round_result.h"
-#include "node/asking/after_turn.h"
-#include "node/asking/signed_query.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/core/second_pass.h"
-#include "node/text/text.h"
+#include "node/questions/asking/after_turn.h"
+#include "node/questions/asking/signed_query.h"
 
 namespace decentd {
 namespace {

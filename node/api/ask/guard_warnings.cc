@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "node/asking/policies/guarded.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/policies/guarded.h"
 
 namespace decentd {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "node/asking/policies/solo.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/policies/solo.h"
 #include "re2/re2.h"
 
 namespace decentd {

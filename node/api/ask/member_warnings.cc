@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "node/base/text/text.h"
 #include "node/proof/causes.h"
 #include "node/proof/too_long.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

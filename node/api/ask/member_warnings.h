@@ -7,7 +7,7 @@
 #include "node/api/round_result.h"
 #include "node/council/council.h"
 #include "node/proof/verify.h"
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

@@ -7,8 +7,8 @@
 
 #include "crypto/digest.h"
 #include "node/api/json_request.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

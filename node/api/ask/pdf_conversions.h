@@ -9,8 +9,8 @@
 #include "node/api/ask/earlier_answers.h"
 #include "node/api/ask/round_cache.h"
 #include "node/api/workers.h"
-#include "node/documents/document.h"
-#include "node/http/http.h"
+#include "node/base/http/http.h"
+#include "node/questions/documents/document.h"
 
 namespace decentd {
 

@@ -2,10 +2,10 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/api/reply_format.h"
+#include "node/base/text/text.h"
 #include "node/core/second_pass.h"
-#include "node/report/merge_report.h"
-#include "node/report/round_report.h"
-#include "node/text/text.h"
+#include "node/questions/report/merge_report.h"
+#include "node/questions/report/round_report.h"
 
 namespace decentd {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/core/roster.h"
 #include "node/council/council.h"
 #include "node/proof/verify.h"
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 
 namespace decentd {
 

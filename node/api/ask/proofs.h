@@ -14,7 +14,7 @@
 #include "node/api/ask/round_cache.h"
 #include "node/api/workers.h"
 #include "node/proof/verify.h"
-#include "node/report/decent_json.h"
+#include "node/questions/report/decent_json.h"
 
 namespace decentd {
 
@@ -31,7 +31,7 @@ class Proofs {
   // waits already.
   bool Verify(const RoundId& round, std::function<void(absl::StatusOr<Bundle>)> done);
   // Calls `done` with the rounds and their levels. With `detail`, it also gets the account
-  // (node/report/decent_json.h) of each round, which is empty without a valid proof. The rounds
+  // (node/questions/report/decent_json.h) of each round, which is empty without a valid proof. The rounds
   // wait one by one behind other work, so that a page of rounds delays no answer.
   using Described = std::function<void(const std::vector<RoundSummary>&,
                                        const std::vector<std::string>& accounts)>;

@@ -10,10 +10,10 @@
 #include "node/api/ask/api_access.h"
 #include "node/api/client_format.h"
 #include "node/api/error_reply.h"
-#include "node/asking/days.h"
+#include "node/base/http/http.h"
 #include "node/core/roster.h"
 #include "node/core/verified.h"
-#include "node/http/http.h"
+#include "node/questions/asking/days.h"
 
 namespace decentd {
 

@@ -13,8 +13,8 @@
 #include "crypto/digest.h"
 #include "crypto/signer.h"
 #include "node/api/error_reply.h"
+#include "node/base/http/http.h"
 #include "node/core/ids.h"
-#include "node/http/http.h"
 
 namespace decentd {
 

@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "absl/time/clock.h"
-#include "node/asking/asker_signature.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/asker_signature.h"
 
 namespace decentd {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -6,12 +6,12 @@
 #include "node/api/ask/question.h"
 #include "node/api/ask/rights.h"
 #include "node/api/members_param.h"
-#include "node/asking/choice.h"
-#include "node/asking/old_roster.h"
-#include "node/asking/signed_query.h"
+#include "node/base/text/text.h"
 #include "node/core/candidates.h"
 #include "node/council/error_codes.h"
-#include "node/text/text.h"
+#include "node/questions/asking/choice.h"
+#include "node/questions/asking/old_roster.h"
+#include "node/questions/asking/signed_query.h"
 
 namespace decentd {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/api/openai/tool_forms.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

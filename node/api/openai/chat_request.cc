@@ -10,7 +10,7 @@
 #include "node/api/openai/chat_messages.h"
 #include "node/api/openai/chat_reply.h"
 #include "node/api/openai/chat_tools.h"
-#include "node/asking/revision.h"
+#include "node/questions/asking/revision.h"
 
 namespace decentd {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "node/api/misplaced_choice.h"
 #include "node/api/parse_tools.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -6,10 +6,10 @@
 #include "absl/strings/escaping.h"
 #include "node/api/held_calls.h"
 #include "node/api/members_param.h"
-#include "node/asking/approval_code.h"
+#include "node/base/text/text.h"
 #include "node/core/second_pass.h"
+#include "node/questions/asking/approval_code.h"
 #include "node/stored/summaries.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

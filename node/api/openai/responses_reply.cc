@@ -3,8 +3,8 @@
 
 #include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
-#include "node/json/bounded_json.h"
-#include "node/text/text.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -10,9 +10,9 @@
 #include "node/api/openai/chat_tools.h"
 #include "node/api/openai/responses.h"
 #include "node/api/thinking.h"
-#include "node/asking/approval_code.h"
-#include "node/asking/policies/solo.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/approval_code.h"
+#include "node/questions/asking/policies/solo.h"
 
 namespace decentd {
 namespace {

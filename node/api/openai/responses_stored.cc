@@ -6,13 +6,13 @@
 
 #include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
-#include "node/asking/after_turn.h"
-#include "node/asking/check_turns.h"
-#include "node/asking/council_models.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/text/text.h"
 #include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
-#include "node/json/bounded_json.h"
-#include "node/text/text.h"
+#include "node/questions/asking/after_turn.h"
+#include "node/questions/asking/check_turns.h"
+#include "node/questions/asking/council_models.h"
 
 namespace decentd {
 namespace {

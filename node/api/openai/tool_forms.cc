@@ -1,7 +1,7 @@
 #include "node/api/openai/tool_forms.h"
 
-#include "node/json/bounded_json.h"
-#include "node/text/text.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

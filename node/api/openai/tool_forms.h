@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "node/core/message.h"
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

@@ -11,7 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "node/api/routes/formats.h"
-#include "node/text/host_port.h"
+#include "node/base/text/host_port.h"
 
 namespace decentd {
 namespace {

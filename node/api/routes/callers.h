@@ -10,8 +10,8 @@
 
 #include "crypto/signer.h"
 #include "node/api/http_options.h"
+#include "node/base/http/http.h"
 #include "node/core/ids.h"
-#include "node/http/http.h"
 
 namespace decentd {
 

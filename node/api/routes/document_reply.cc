@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "node/api/json_request.h"
-#include "node/documents/encoded_pictures.h"
-#include "node/http/query.h"
-#include "node/text/text.h"
+#include "node/base/http/query.h"
+#include "node/base/text/text.h"
+#include "node/questions/documents/encoded_pictures.h"
 
 namespace decentd {
 namespace {

@@ -5,10 +5,10 @@
 #include "node/api/ask/question.h"
 #include "node/api/openai/openai_formats.h"
 #include "node/api/routes/own_requests.h"
-#include "node/asking/choice.h"
-#include "node/asking/council_models.h"
-#include "node/asking/member_limit.h"
-#include "node/asking/policies/check.h"
+#include "node/questions/asking/choice.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/member_limit.h"
+#include "node/questions/asking/policies/check.h"
 
 namespace decentd {
 namespace {

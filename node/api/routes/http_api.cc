@@ -24,12 +24,12 @@
 #include "node/api/routes/static_files.h"
 #include "node/api/routes/usage_reply.h"
 #include "node/api/workers.h"
-#include "node/http/http_server.h"
-#include "node/http/query.h"
-#include "node/http/server_tls.h"
+#include "node/base/http/http_server.h"
+#include "node/base/http/query.h"
+#include "node/base/http/server_tls.h"
 #include "node/spending/flush_thread.h"
-#include "node/text/host_port.h"
-#include "node/text/text.h"
+#include "node/base/text/host_port.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

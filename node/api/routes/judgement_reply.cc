@@ -5,7 +5,7 @@
 
 #include "node/core/candidates.h"
 #include "node/proof/facts.h"
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 
 namespace decentd {
 

@@ -7,8 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/error_reply.h"
-#include "node/asking/stopped_role.h"
-#include "node/report/json.h"
+#include "node/questions/asking/stopped_role.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 namespace {

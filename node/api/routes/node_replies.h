@@ -7,7 +7,7 @@
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "node/core/roster.h"
-#include "node/http/http.h"
+#include "node/base/http/http.h"
 
 namespace decentd {
 

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/error_reply.h"
-#include "node/report/json.h"
-#include "node/report/proposal_json.h"
-#include "node/json/reader.h"
+#include "node/questions/report/json.h"
+#include "node/questions/report/proposal_json.h"
+#include "node/base/json/reader.h"
 
 namespace decentd {
 namespace {

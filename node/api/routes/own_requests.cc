@@ -7,9 +7,9 @@
 #include "node/api/openai/chat_request.h"
 #include "node/api/openai/openai_formats.h"
 #include "node/api/routes/judgement_reply.h"
-#include "node/asking/council_models.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
+#include "node/questions/asking/council_models.h"
 
 namespace decentd {
 namespace {

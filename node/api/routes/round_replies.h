@@ -5,7 +5,7 @@
 
 #include "node/api/ask/api_access.h"
 #include "node/api/router.h"
-#include "node/report/round_filter.h"
+#include "node/questions/report/round_filter.h"
 
 namespace decentd {
 

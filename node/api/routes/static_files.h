@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "node/http/http.h"
-#include "node/text/embedded_file.h"
+#include "node/base/http/http.h"
+#include "node/base/text/embedded_file.h"
 
 namespace decentd {
 

@@ -1,10 +1,10 @@
 #include "node/api/routes/usage_reply.h"
 
 #include "absl/time/clock.h"
-#include "node/http/query.h"
-#include "node/report/json.h"
+#include "node/base/http/query.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/json.h"
 #include "node/spending/allowance.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

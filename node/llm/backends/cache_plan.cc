@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "crypto/digest.h"
+#include "node/base/text/text.h"
 #include "node/llm/answering.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 

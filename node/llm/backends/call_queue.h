@@ -31,10 +31,10 @@
 #include <utility>
 #include <vector>
 
-#include "node/live_setting.h"
+#include "node/base/live_setting.h"
+#include "node/base/text/text.h"
 #include "node/llm/backend.h"
 #include "node/llm/backends/metering.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 

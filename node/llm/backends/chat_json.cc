@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
-#include "node/asking/picture_tokens.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
 #include "node/core/limits.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
 #include "node/llm/backends/wire_format.h"
+#include "node/questions/asking/picture_tokens.h"
 
 namespace decentd::llm {
 namespace {

@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "node/json/bounded_json.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/schemas.h"
 #include "node/llm/backends/turns.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

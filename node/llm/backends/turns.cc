@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "node/base/text/text.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

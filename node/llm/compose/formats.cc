@@ -4,14 +4,14 @@
 #include <memory>
 #include <utility>
 
-#include "node/json/members.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/anthropic/format.h"
 #include "node/llm/backends/http/request.h"
 #include "node/llm/backends/http/token_limits.h"
 #include "node/llm/backends/ollama/format.h"
 #include "node/llm/backends/openai/format.h"
 #include "node/llm/backends/responses/format.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 

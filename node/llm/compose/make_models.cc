@@ -7,7 +7,7 @@
 #include "node/llm/backends/http/http_backend.h"
 #include "node/llm/backends/scripted/scripted.h"
 #include "node/llm/compose/formats.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

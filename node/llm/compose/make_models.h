@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "crypto/digest.h"
-#include "node/live_setting.h"
+#include "node/base/live_setting.h"
 #include "node/llm/backend.h"
 #include "node/llm/model_options.h"
 #include "node/llm/models.h"

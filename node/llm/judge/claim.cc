@@ -7,10 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "crypto/digest.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/core/limits.h"
 #include "node/core/points.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

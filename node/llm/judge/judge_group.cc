@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/base/mutex_lock.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/core/review.h"
 #include "node/llm/answering.h"
 #include "node/llm/judge/score_parser.h"
 #include "node/llm/output/cut_prompt.h"
-#include "node/mutex_lock.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

@@ -6,7 +6,7 @@
 #include <random>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

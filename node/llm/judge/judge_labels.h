@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "crypto/digest.h"
-#include "node/text/squeezed.h"
+#include "node/base/text/squeezed.h"
 
 namespace decentd::llm {
 

@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
+#include "node/base/text/template.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/llm/judge/judge_labels.h"
 #include "node/llm/output/thought_tags.h"
-#include "node/text/template.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

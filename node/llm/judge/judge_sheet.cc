@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/core/limits.h"
 #include "node/core/long_answers.h"
 #include "node/core/points.h"
@@ -12,8 +14,6 @@
 #include "node/llm/judge/claim.h"
 #include "node/llm/judge/judge_texts.h"
 #include "node/llm/output/tool_reply.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

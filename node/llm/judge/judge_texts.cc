@@ -5,11 +5,11 @@
 #include <optional>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/core/check.h"
 #include "node/llm/answering.h"
 #include "node/llm/judge/judge_labels.h"
 #include "node/llm/judge/tool_judging.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -4,11 +4,11 @@
 #include <numeric>
 #include <utility>
 
+#include "node/base/mutex_lock.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/llm/answering.h"
 #include "node/llm/judge/tool_judging.h"
-#include "node/mutex_lock.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -5,10 +5,10 @@
 #include <numeric>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/llm/answering.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

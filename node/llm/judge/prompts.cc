@@ -7,8 +7,8 @@
 #include "absl/algorithm/container.h"
 #include "absl/status/status.h"
 #include "crypto/digest.h"
+#include "node/base/text/text.h"
 #include "node/llm/built_in_prompts.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <cmath>
 
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/core/limits.h"
 #include "node/llm/judge/judge_labels.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "absl/strings/str_replace.h"
+#include "node/base/text/text.h"
 #include "node/llm/judge/judge_labels.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -9,14 +9,14 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "node/json/json_text.h"
+#include "node/base/json/json_text.h"
 #include "node/llm/judge/judge_labels.h"
-#include "node/json/loose_json.h"
+#include "node/base/json/loose_json.h"
 #include "node/llm/judge/score_cells.h"
 #include "node/llm/judge/score_lines.h"
 #include "node/llm/output/thoughts.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

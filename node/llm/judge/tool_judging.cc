@@ -3,8 +3,8 @@
 #include <map>
 #include <string_view>
 
-#include "node/json/json_text.h"
-#include "node/text/text.h"
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

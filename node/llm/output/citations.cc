@@ -7,10 +7,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "nlohmann/json.hpp"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -5,7 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "node/json/reader.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/llm/output/finding_lists.h"
 #include "node/llm/output/loops.h"
@@ -14,7 +15,6 @@
 #include "node/llm/output/thoughts.h"
 #include "node/llm/output/tool_reply.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "node/text/unicode.h"
+#include "node/base/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "node/base/text/text.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/output/tool_text.h"
 #include "node/llm/output/turn_markers.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

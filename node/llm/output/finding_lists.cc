@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/json/json_text.h"
+#include "node/base/json/loose_json.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/json_text.h"
-#include "node/json/loose_json.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

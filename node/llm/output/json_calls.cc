@@ -7,11 +7,11 @@
 
 #include "absl/strings/ascii.h"
 #include "nlohmann/json.hpp"
-#include "node/json/reader.h"
-#include "node/json/json_text.h"
-#include "node/json/loose_json.h"
+#include "node/base/json/reader.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/loose_json.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/llm/output/thoughts.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

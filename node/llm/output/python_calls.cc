@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "node/json/json_text.h"
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

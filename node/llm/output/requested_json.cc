@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
-#include "node/json/reader.h"
-#include "node/json/bounded_json.h"
-#include "node/json/json_schema.h"
-#include "node/json/json_text.h"
-#include "node/json/labels.h"
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/base/json/reader.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/json/json_schema.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/labels.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/json/reader.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/llm/output/paragraphs.h"
 #include "node/llm/output/tool_text.h"
 #include "node/llm/output/turn_markers.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

@@ -5,14 +5,14 @@
 #include <utility>
 
 #include "node/core/limits.h"
-#include "node/json/reader.h"
-#include "node/json/bounded_json.h"
+#include "node/base/json/reader.h"
+#include "node/base/json/bounded_json.h"
 #include "node/llm/output/json_calls.h"
-#include "node/json/json_schema.h"
-#include "node/json/json_text.h"
-#include "node/json/members.h"
+#include "node/base/json/json_schema.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/members.h"
 #include "node/llm/output/tool_text.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

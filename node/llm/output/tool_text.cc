@@ -12,13 +12,13 @@
 #include "node/llm/output/draft_text.h"
 #include "node/llm/output/element_calls.h"
 #include "node/llm/output/json_calls.h"
-#include "node/json/json_text.h"
-#include "node/json/reader.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/reader.h"
 #include "node/llm/output/paragraphs.h"
 #include "node/llm/output/python_calls.h"
 #include "node/llm/output/thoughts.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "node/base/text/text.h"
+#include "node/base/text/unicode.h"
 #include "node/llm/output/thought_tags.h"
-#include "node/text/text.h"
-#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {

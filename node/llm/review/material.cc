@@ -5,9 +5,9 @@
 #include <tuple>
 #include <utility>
 
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/json_text.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "node/base/text/diff.h"
 #include "node/core/message.h"
-#include "node/text/diff.h"
 
 namespace decentd::llm {
 

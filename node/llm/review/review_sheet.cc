@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/core/review.h"
 #include "node/llm/answering.h"
@@ -11,7 +12,6 @@
 #include "node/llm/judge/judge_sheet.h"
 #include "node/llm/review/material.h"
 #include "node/llm/review/reviewing.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -7,15 +7,15 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/inert_markdown.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
 #include "node/core/review.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
 #include "node/llm/judge/judge_prompt.h"
 #include "node/llm/review/material.h"
 #include "node/llm/usage.h"
-#include "node/text/inert_markdown.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -11,7 +11,7 @@
 #include <optional>
 #include <sstream>
 
-#include "node/process/write_file.h"
+#include "node/base/process/write_file.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"

@@ -60,7 +60,7 @@ inline constexpr std::string_view kKeyspace = "n/";   // prefix of the keyspaces
 inline constexpr std::string_view kTwin = "T/";       // prefix of the keyspaces of twins
 inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API -> its open rounds
 inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
-inline constexpr std::string_view kHistory = "l/";    // see node/history/log.h
+inline constexpr std::string_view kHistory = "l/";    // see node/proof/history/log.h
 inline constexpr std::string_view kOwner = "z/";      // see node/api/ask/round_owners.cc
 inline constexpr std::string_view kUpgradeRoster = "U";  // see node/stored/upgrade_members.h
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "node/history/log.h"
+#include "node/proof/history/log.h"
 #include "storage/store.h"
 
 namespace decentd {

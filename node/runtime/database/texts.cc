@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "node/base/text/text.h"
 #include "node/core/second_pass.h"
 #include "node/proof/causes.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <variant>
 
-#include "node/json/reader.h"
+#include "node/base/json/reader.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/streamed_draft.h"
 #include "node/llm/compose/formats.h"

@@ -51,6 +51,6 @@ decentd_promise_bug(delivered_call core/aggregate/support.cc
                     "!standing.rejected && standing.approvals >= min_approvals" "!(standing.rejected = false)")
 decentd_promise_bug(without_judges core/equal_answers.cc
                     "equal >= roster.min_equal_answers()" "equal >= 2")
-decentd_promise_bug(contradicted report/check_report.cc
+decentd_promise_bug(contradicted questions/report/check_report.cc
                     "n.rejecting >= n.min_judges" "n.rejecting > 0")
 decentd_promise_bug(merged core/second_pass.cc "{.needed = EnoughJudges(roster)}" "{.needed = 1}")

@@ -7,7 +7,7 @@
 #include "node/core/assurance.h"
 #include "node/core/confidence.h"
 #include "node/core/veto.h"
-#include "node/report/check_report.h"
+#include "node/questions/report/check_report.h"
 #include "tests/selection/promises/drawn_round.h"
 
 namespace decentd::promises {

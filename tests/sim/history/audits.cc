@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::sim {
 namespace {

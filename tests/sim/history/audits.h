@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "node/history/audit.h"
+#include "node/proof/history/audit.h"
 #include "tests/sim/history/site.h"
 
 namespace decentd::sim {

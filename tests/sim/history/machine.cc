@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/check.h"
 #include "node/runtime/database/keys.h"
-#include "node/text/text.h"
 #include "tests/sim/history/site.h"
 
 namespace decentd::sim {

@@ -4,9 +4,9 @@
 #include <bit>
 #include <span>
 
-#include "node/history/log.h"
+#include "node/base/text/text.h"
+#include "node/proof/history/log.h"
 #include "node/runtime/database/keys.h"
-#include "node/text/text.h"
 
 namespace decentd::sim {
 namespace {

@@ -1,5 +1,5 @@
 // Knows the leaves behind each root, and so compares checkpoints without proofs. Shares no code
-// with node/history/tree.h.
+// with node/proof/history/tree.h.
 #pragma once
 
 #include <map>
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/history/note.h"
+#include "node/proof/history/note.h"
 #include "storage/store.h"
 #include "tests/sim/scheduler.h"
 #include "tests/sim/swarm.h"

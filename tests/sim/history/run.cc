@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
 #include "tests/sim/history/audits.h"
 #include "tests/sim/history/site.h"
 

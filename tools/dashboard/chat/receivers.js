@@ -1,5 +1,5 @@
 // A conversation goes only to the members that the user has sent it to, until the user consents.
-// node/asking/after_turn.h has the same rule, and tests/asking/after_turn.json tests both. A member is {name, model}. A turn has:
+// node/questions/asking/after_turn.h has the same rule, and tests/questions/asking/after_turn.json tests both. A member is {name, model}. A turn has:
 //
 //   receivers  the members that it was sent to
 //   follows    {receivers}, or {round} after a turn without them (stored.js); null if it may go to everyone

@@ -1,4 +1,4 @@
-// The outcome of a check (SPEC.md, section 8; node/report/check_report.cc). It is not signed, and
+// The outcome of a check (SPEC.md, section 8; node/questions/report/check_report.cc). It is not signed, and
 // ignores the signed reply. Rounds are the BundleCheckers of verify.js.
 import { GOOD_POINTS, answersOf, areEqualGreetings, basisOfSharedResult, comparedFields, scoreIn, scoresOf } from './confidence.js';
 import { literalExcerpt } from './excerpt.js';

@@ -1,4 +1,4 @@
-// The texts of a check that need no proof (node/core/second_pass.h, node/asking/check_turns.cc).
+// The texts of a check that need no proof (node/core/second_pass.h, node/questions/asking/check_turns.cc).
 // Stored proofs and conversations depend on them, so they never change.
 import { toHex } from './bytes.js';
 import { sha256 } from './digest.js';

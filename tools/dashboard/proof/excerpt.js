@@ -1,4 +1,4 @@
-// The beginning of an answer on one line (node/report/excerpt.cc).
+// The beginning of an answer on one line (node/questions/report/excerpt.cc).
 import { prefixOf } from './merge.js';
 
 const EXCERPT_BYTES = 128, SOURCE_BYTES = 2000;

@@ -1,4 +1,4 @@
-// Files with a receipt: its bytes, its JSON, or a whole reply (node/report/receipt_json.cc).
+// Files with a receipt: its bytes, its JSON, or a whole reply (node/questions/report/receipt_json.cc).
 import { asciiBytes, equal } from './bytes.js';
 import { canonicalArguments } from './canonical_arguments.js';
 import { ProofError } from './errors.js';

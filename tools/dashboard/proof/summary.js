@@ -1,5 +1,5 @@
 // The judges' findings below an answer: the object `summary` of a node's report
-// (node/report/summary.cc). Rounds are the BundleCheckers of verify.js.
+// (node/questions/report/summary.cc). Rounds are the BundleCheckers of verify.js.
 import {
   agreeingWithWinner, answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, leadsOtherResults, reluctantJudges, scoresOfReaders,
   sharedClaim, splitOfJudges, statesResult, uncomparedAnswers,
@@ -13,7 +13,7 @@ import { disputed, summaryOfConfidence } from './summary_words.js';
 
 const LONG_ANSWER_LENGTH = 400, BRIEF_RESULT_LENGTH = 64;
 
-// LengthInAnyScript of node/text/unicode.h.
+// LengthInAnyScript of node/base/text/unicode.h.
 const lengthOf = (text) => [...text].reduce((sum, one) => sum + (one.codePointAt(0) >= 0x2E80 ? 2 : 1), 0);
 export const authorAt = ({ roster, input }, position) => roster.nodes[input.answers[position].author].name;
 const claimOfEnoughJudges = (round, position) => sharedClaim(round, position,

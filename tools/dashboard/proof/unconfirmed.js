@@ -1,5 +1,5 @@
 // The best answer of a second pass, if it repairs the first winner, but too few judges confirm this
-// (node/report/unconfirmed_answer.cc). Rounds are the BundleCheckers of verify.js.
+// (node/questions/report/unconfirmed_answer.cc). Rounds are the BundleCheckers of verify.js.
 import { canonicalValue } from './canonical_arguments.js';
 import { GOOD_POINTS, answersOf, answersWithFirstResult, keepsFirstWinner, scoreIn, scoresOf } from './confidence.js';
 import { ranksOnly, trimmed } from './input.js';

@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "node/client/ask.h"
-#include "node/report/round_report.h"
+#include "node/questions/client/ask.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/asking/query_options.h"
 #include "tools/decentctl/asking/receivers.h"
 

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "node/core/ids.h"
-#include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/base/state_folder.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 
 namespace decentd {
 

@@ -7,13 +7,13 @@
 #include <utility>
 #include <variant>
 
-#include "node/asking/check_turns.h"
-#include "node/asking/council_models.h"
-#include "node/asking/policies/check.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/check_turns.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/policies/check.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/follow_up.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

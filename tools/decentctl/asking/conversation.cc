@@ -7,16 +7,16 @@
 #include <vector>
 
 #include "node/api/held_calls.h"
-#include "node/asking/council_models.h"
-#include "node/asking/policies/solo.h"
-#include "node/help/definitions.h"
-#include "node/text/text.h"
-#include "tools/cluster/locked_folder.h"
+#include "node/base/help/definitions.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/policies/solo.h"
 #include "tools/decentctl/asking/checking.h"
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/asking/revising.h"
 #include "tools/decentctl/asking/unanswered.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 
 namespace decentd {
 namespace {

@@ -4,16 +4,16 @@
 #include <utility>
 
 #include "node/api/held_calls.h"
-#include "node/asking/after_turn.h"
-#include "node/asking/check_turns.h"
-#include "node/asking/policies/solo.h"
+#include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "node/core/second_pass.h"
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
-#include "node/report/check_report.h"
-#include "node/text/text.h"
+#include "node/questions/asking/after_turn.h"
+#include "node/questions/asking/check_turns.h"
+#include "node/questions/asking/policies/solo.h"
+#include "node/questions/report/check_report.h"
 #include "tools/decentctl/view/bundle_report.h"
 
 namespace decentd {

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "node/asking/inquiry.h"
-#include "node/asking/transcript.h"
-#include "node/report/round_report.h"
+#include "node/questions/asking/inquiry.h"
+#include "node/questions/asking/transcript.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/asking/last_question.h"
 
 namespace decentd {

@@ -7,15 +7,15 @@
 #include <utility>
 #include <variant>
 
-#include "node/asking/council_models.h"
-#include "node/asking/policies/solo.h"
+#include "node/base/text/text.h"
 #include "node/core/candidates.h"
 #include "node/core/second_pass.h"
-#include "node/text/text.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/policies/solo.h"
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/asking/unanswered.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/member_names.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "crypto/digest.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

@@ -11,15 +11,15 @@
 
 #include "absl/time/clock.h"
 #include "crypto/keyfile.h"
+#include "node/base/process/file_lock.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
-#include "node/process/file_lock.h"
-#include "node/text/text.h"
-#include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/asking/conversation_files.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/base/state_folder.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 #include "tools/decentctl/stored/conversations.h"
 
 namespace decentd {

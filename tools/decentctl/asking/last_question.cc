@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "node/asking/council_models.h"
+#include "node/base/text/text.h"
 #include "node/core/bytes.h"
-#include "node/text/text.h"
+#include "node/questions/asking/council_models.h"
 
 namespace decentd {
 namespace {

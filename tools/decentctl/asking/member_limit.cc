@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/asking/new_query.h"
+#include "node/questions/asking/new_query.h"
 #include "tools/decentctl/base/online_setup.h"
 
 namespace decentd {

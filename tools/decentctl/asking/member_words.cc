@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "node/asking/council_models.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/council_models.h"
 #include "tools/decentctl/asking/follow_up.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/base/text/encoding.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
-#include "node/text/encoding.h"
 #include "tools/decentctl/asking/question_files.h"
 #include "tools/decentctl/asking/question_input.h"
 #include "tools/decentctl/asking/tool_list.h"

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/asking/inquiry.h"
 #include "node/core/message.h"
 #include "node/proof/tool_policy.h"
+#include "node/questions/asking/inquiry.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/user_text.h"
 

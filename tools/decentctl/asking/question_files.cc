@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/documents/document.h"
-#include "node/documents/encoded_pictures.h"
-#include "node/text/text.h"
+#include "node/questions/documents/document.h"
+#include "node/questions/documents/encoded_pictures.h"
 #include "tools/decentctl/secrets/secret_files.h"
 
 namespace decentd {

@@ -7,7 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "node/core/message.h"
-#include "node/documents/document.h"
+#include "node/questions/documents/document.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/user_text.h"
 

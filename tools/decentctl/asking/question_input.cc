@@ -12,13 +12,13 @@
 #include <utility>
 #include <vector>
 
-#include "node/asking/council_models.h"
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/documents/encoded_pictures.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/documents/encoded_pictures.h"
 #include "tools/decentctl/asking/question_files.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

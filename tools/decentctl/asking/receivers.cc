@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "crypto/digest.h"
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/base/council_choice.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/asking/new_query.h"
-#include "node/client/ask.h"
-#include "node/report/json.h"
+#include "node/questions/asking/new_query.h"
+#include "node/questions/client/ask.h"
+#include "node/questions/report/json.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/online_setup.h"
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <variant>
 
-#include "node/asking/revision.h"
-#include "node/report/unconfirmed_answer.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/revision.h"
+#include "node/questions/report/unconfirmed_answer.h"
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/view/member_names.h"

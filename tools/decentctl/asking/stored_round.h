@@ -4,7 +4,7 @@
 #include <string>
 #include <variant>
 
-#include "node/asking/inquiry.h"
+#include "node/questions/asking/inquiry.h"
 #include "tools/decentctl/asking/asking.h"
 
 namespace decentd {

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "crypto/digest.h"
-#include "node/process/process_stat.h"
-#include "node/process/run_program.h"
-#include "node/text/text.h"
+#include "node/base/process/process_stat.h"
+#include "node/base/process/run_program.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 namespace {

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "node/api/parse_tools.h"
-#include "node/json/reader.h"
-#include "node/report/json.h"
-#include "node/text/text.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/json.h"
 
 namespace decentd {
 

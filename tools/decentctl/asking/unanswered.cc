@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "node/api/held_calls.h"
-#include "node/asking/after_turn.h"
-#include "node/asking/signed_query.h"
-#include "node/client/round_fetch.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/after_turn.h"
+#include "node/questions/asking/signed_query.h"
+#include "node/questions/client/round_fetch.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -5,11 +5,11 @@
 #include <iterator>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/card.h"
 #include "node/config/files.h"
 #include "node/config/pasted_line.h"
 #include "node/config/roster_line.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

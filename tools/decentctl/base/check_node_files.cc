@@ -7,11 +7,11 @@
 #include <variant>
 
 #include "absl/time/clock.h"
+#include "node/base/http/tls_validity.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/yaml_document.h"
-#include "node/http/tls_validity.h"
 #include "node/llm/compose/model_files.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {

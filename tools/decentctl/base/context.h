@@ -14,7 +14,7 @@
 #include "nlohmann/json.hpp"
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/base/invocation.h"
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -7,13 +7,13 @@
 #include <string_view>
 
 #include "crypto/keyfile.h"
+#include "node/base/process/run_program.h"
+#include "node/base/text/text.h"
 #include "node/config/client_config.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/yaml_document.h"
-#include "node/process/run_program.h"
-#include "node/text/text.h"
 #include "tools/decentctl/base/folder.h"
 
 namespace decentd {

@@ -8,12 +8,12 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
-#include "node/client/http_call.h"
+#include "node/base/process/child_process.h"
 #include "node/config/client_config.h"
-#include "node/process/child_process.h"
-#include "tools/cluster/locked_folder.h"
-#include "tools/decentctl/view/screen.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/questions/client/http_call.h"
+#include "tools/decentctl/base/screen.h"
+#include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 
 namespace decentd::up {
 

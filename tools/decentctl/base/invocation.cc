@@ -1,7 +1,7 @@
 #include "tools/decentctl/base/invocation.h"
 
 #include "CLI/CLI.hpp"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/base/folder.h"
 
 namespace decentd {

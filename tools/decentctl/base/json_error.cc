@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/base/context.h"
 
 namespace decentd {

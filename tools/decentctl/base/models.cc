@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "node/base/text/text.h"
 #include "node/config/providers.h"
 #include "node/daemon/model_config.h"
 #include "node/daemon/spending_setup.h"
@@ -19,9 +20,8 @@
 #include "node/llm/compose/make_models.h"
 #include "node/proof/facts.h"
 #include "node/spending/folder_ledger.h"
-#include "node/text/text.h"
 #include "tools/decentctl/base/load.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd::doctor {
 namespace {

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

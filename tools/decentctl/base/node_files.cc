@@ -3,9 +3,9 @@
 #include <iostream>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
-#include "node/text/text.h"
 #include "tools/decentctl/base/folder.h"
 
 namespace decentd {

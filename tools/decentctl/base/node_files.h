@@ -6,8 +6,8 @@
 
 #include "CLI/CLI.hpp"
 #include "absl/status/statusor.h"
-#include "node/client/operator_client.h"
 #include "node/config/node_config.h"
+#include "node/questions/client/operator_client.h"
 #include "tools/decentctl/base/context.h"
 
 namespace decentd {

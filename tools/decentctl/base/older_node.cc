@@ -2,10 +2,10 @@
 
 #include <cstring>
 
-#include "node/text/text.h"
-#include "tools/cluster/background_process.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/base/folder.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/cluster/background_process.h"
 
 namespace decentd::up {
 

@@ -6,18 +6,18 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/asking/old_roster.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
 #include "node/config/stored_keys.h"
 #include "node/council/operator_actions.h"
-#include "tools/cluster/background_process.h"
+#include "node/questions/asking/old_roster.h"
 #include "tools/decentctl/base/council_choice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/start_offer.h"
+#include "tools/decentctl/cluster/background_process.h"
 
 namespace decentd {
 namespace {

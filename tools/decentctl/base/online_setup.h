@@ -13,9 +13,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "crypto/ed25519_signer.h"
-#include "node/client/council_client.h"
 #include "node/config/client_config.h"
 #include "node/core/roster.h"
+#include "node/questions/client/council_client.h"
 #include "tools/decentctl/base/context.h"
 
 namespace decentd {

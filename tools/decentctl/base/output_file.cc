@@ -3,9 +3,9 @@
 #include <filesystem>
 
 #include "crypto/keyfile.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

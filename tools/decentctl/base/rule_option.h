@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "CLI/CLI.hpp"
+#include "node/base/text/text.h"
 #include "node/core/roster.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::up {
 

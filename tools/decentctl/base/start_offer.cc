@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "node/process/own_program.h"
-#include "tools/cluster/background_process.h"
+#include "node/base/process/own_program.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/cluster/background_process.h"
 
 namespace decentd::up {
 namespace {

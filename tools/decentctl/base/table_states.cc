@@ -4,8 +4,8 @@
 
 #include "crypto/digest.h"
 #include "node/config/files.h"
-#include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/base/state_folder.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 
 namespace decentd {
 namespace {

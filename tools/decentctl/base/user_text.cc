@@ -4,9 +4,9 @@
 
 #include <utility>
 
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
 
 namespace decentd {
 

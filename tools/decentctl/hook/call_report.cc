@@ -1,13 +1,13 @@
 #include "tools/decentctl/hook/call_report.h"
 
+#include "node/base/text/text.h"
 #include "node/core/points.h"
-#include "node/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/hook/journal.h"
 #include "tools/decentctl/hook/ruling.h"
 #include "tools/decentctl/hook/transcript/conversation.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/member_names.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {
 namespace {

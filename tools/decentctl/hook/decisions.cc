@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 
 namespace decentd::hook {
 namespace {

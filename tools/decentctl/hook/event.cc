@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/base/context.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd::hook {
 namespace {

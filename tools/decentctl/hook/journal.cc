@@ -15,13 +15,13 @@
 
 #include "absl/time/clock.h"
 #include "crypto/digest.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/process/child_process.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/process/child_process.h"
-#include "node/text/text.h"
-#include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/base/state_folder.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 
 namespace decentd::hook {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "node/base/text/text.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
-#include "node/text/text.h"
 
 namespace decentd::hook {
 namespace {

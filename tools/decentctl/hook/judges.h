@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "node/asking/audience.h"
+#include "node/questions/asking/audience.h"
 #include "tools/decentctl/hook/hook.h"
 
 namespace decentd::hook {

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/secrets/secret_files.h"
 
 namespace decentd::hook {

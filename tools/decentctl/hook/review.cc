@@ -9,13 +9,13 @@
 #include <variant>
 
 #include "absl/time/clock.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/hook/judges.h"
 #include "tools/decentctl/hook/ruling.h"
 #include "tools/decentctl/hook/skipping.h"
 #include "tools/decentctl/hook/transcript/transcripts.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {
 namespace {

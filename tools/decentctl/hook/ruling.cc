@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <string>
 
-#include "node/json/json_text.h"
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd::hook {
 namespace {

@@ -1,7 +1,7 @@
 // The decision about a call, from the verified score sheets of its round. Pure.
 #pragma once
 
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/hook/event.h"
 
 namespace decentd::hook {

@@ -1,5 +1,5 @@
 #include "tools/decentctl/hook/shell_words.h"
-#include "node/text/pattern.h"
+#include "node/base/text/pattern.h"
 
 namespace decentd::hook {
 namespace {

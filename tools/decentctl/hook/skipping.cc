@@ -6,9 +6,9 @@
 #include <optional>
 #include <string_view>
 
-#include "node/json/members.h"
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/hook/shell_words.h"
 
 namespace decentd::hook {

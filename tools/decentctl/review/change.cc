@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/documents/document.h"
-#include "node/documents/encoded_pictures.h"
-#include "node/text/text.h"
+#include "node/questions/documents/document.h"
+#include "node/questions/documents/encoded_pictures.h"
 #include "re2/re2.h"
 #include "tools/decentctl/secrets/key_forms.h"
 #include "tools/decentctl/secrets/literal_keys.h"

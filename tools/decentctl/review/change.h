@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/text/diff.h"
+#include "node/base/text/diff.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/secrets/literal_keys.h"

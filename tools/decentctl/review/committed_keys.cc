@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/review/dismissals.h"
 #include "tools/decentctl/review/selection.h"
 

@@ -6,9 +6,9 @@
 
 #include "absl/strings/ascii.h"
 #include "crypto/digest.h"
-#include "node/json/members.h"
-#include "node/text/squeezed.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/squeezed.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/secrets/source_keys.h"
 
 namespace decentd::review {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/time/clock.h"
-#include "node/client/round_fetch.h"
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
+#include "node/questions/client/round_fetch.h"
 #include "tools/decentctl/review/review.h"
 
 namespace decentd::review {

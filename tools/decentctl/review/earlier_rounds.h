@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "node/asking/inquiry.h"
+#include "node/questions/asking/inquiry.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/review/memory.h"
 #include "tools/decentctl/review/parts.h"

@@ -3,14 +3,14 @@
 #include <cctype>
 #include <map>
 
-#include "node/json/reader.h"
-#include "node/report/review_words.h"
-#include "node/text/inert_markdown.h"
-#include "node/text/text.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/inert_markdown.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/review_words.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
 namespace {

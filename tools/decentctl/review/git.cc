@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "node/process/run_program.h"
-#include "node/process/write_file.h"
-#include "node/text/text.h"
+#include "node/base/process/run_program.h"
+#include "node/base/process/write_file.h"
+#include "node/base/text/text.h"
 
 namespace decentd::review {
 namespace {

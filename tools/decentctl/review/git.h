@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/process/scratch_directory.h"
+#include "node/base/process/scratch_directory.h"
 
 namespace decentd::review {
 

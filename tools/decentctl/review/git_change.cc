@@ -9,9 +9,9 @@
 #include <optional>
 #include <utility>
 
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 #include "tools/decentctl/review/memory.h"
 #include "tools/decentctl/review/selection.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "node/report/json.h"
+#include "node/questions/report/json.h"
 
 namespace decentd::review {
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <utility>
 
-#include "node/json/members.h"
-#include "node/report/review_report.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/review_report.h"
 #include "tools/decentctl/review/earlier_rounds.h"
 
 namespace decentd::review {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "node/asking/inquiry.h"
+#include "node/questions/asking/inquiry.h"
 #include "tools/decentctl/review/dismissals.h"
 
 namespace decentd::review {

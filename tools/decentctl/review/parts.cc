@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/secrets/source_keys.h"
 
 namespace decentd::review {

@@ -6,14 +6,14 @@
 #include <sstream>
 #include <utility>
 
-#include "node/text/encoding.h"
-#include "node/text/text.h"
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/review/clone_receivers.h"
 #include "tools/decentctl/review/open_findings.h"
 #include "tools/decentctl/review/session.h"
 #include "tools/decentctl/stored/reviews.h"
 #include "tools/decentctl/view/member_names.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
 namespace {

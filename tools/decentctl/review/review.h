@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "node/report/review_report.h"
+#include "node/questions/report/review_report.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/review/dismissals.h"

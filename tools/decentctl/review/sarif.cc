@@ -7,13 +7,13 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
-#include "node/report/review_words.h"
-#include "node/text/inert_markdown.h"
-#include "node/text/squeezed.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
+#include "node/base/text/inert_markdown.h"
+#include "node/base/text/squeezed.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
+#include "node/questions/report/review_words.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/review/review.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
 namespace {

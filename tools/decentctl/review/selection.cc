@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 #include "tools/decentctl/base/folder.h"
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "node/text/encoding.h"
-#include "node/text/text.h"
+#include "node/base/text/encoding.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/review/change.h"
 #include "tools/decentctl/secrets/source_keys.h"
 

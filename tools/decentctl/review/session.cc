@@ -10,16 +10,16 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
-#include "node/asking/cost.h"
-#include "node/asking/council_models.h"
+#include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
-#include "node/text/text.h"
+#include "node/questions/asking/cost.h"
+#include "node/questions/asking/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/asking/member_limit.h"
 #include "tools/decentctl/asking/receivers.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/review/clone_receivers.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 #include "tools/decentctl/secrets/key_forms.h"
 #include "tools/decentctl/secrets/name_model.h"

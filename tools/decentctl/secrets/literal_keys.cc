@@ -6,7 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 #include "tools/decentctl/secrets/generated_values.h"
 #include "tools/decentctl/secrets/key_forms.h"

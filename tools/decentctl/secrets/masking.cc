@@ -5,8 +5,8 @@
 
 #include "absl/strings/ascii.h"
 #include "crypto/digest.h"
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/secrets/generated_values.h"
 #include "tools/decentctl/secrets/key_forms.h"
 #include "tools/decentctl/secrets/literal_keys.h"

@@ -4,8 +4,8 @@
 #include <span>
 #include <string>
 
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/secrets/secret_files.h"
 #include "tools/decentctl/secrets/shell_syntax.h"
 

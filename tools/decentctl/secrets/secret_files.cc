@@ -2,7 +2,7 @@
 
 #include <re2/re2.h>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd {
 

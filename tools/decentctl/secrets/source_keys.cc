@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/secrets/key_forms.h"
 #include "tools/decentctl/secrets/shell_syntax.h"
 

@@ -7,9 +7,9 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/proof/verify.h"
-#include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/asking/conversation_files.h"
 #include "tools/decentctl/base/site.h"
+#include "tools/decentctl/cluster/locked_folder.h"
 
 namespace decentd {
 namespace {

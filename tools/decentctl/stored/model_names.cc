@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/text/text.h"
-#include "tools/decentctl/commands/up/members.h"
+#include "tools/decentctl/up/members.h"
 
 namespace decentd::up {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tools/decentctl/base/site.h"
-#include "tools/decentctl/commands/up/name_record.h"
+#include "tools/decentctl/up/name_record.h"
 
 namespace decentd::up {
 

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "absl/time/clock.h"
+#include "node/base/text/diff.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/report/review_report.h"
-#include "node/text/diff.h"
-#include "node/text/text.h"
+#include "node/questions/report/review_report.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/review/earlier_rounds.h"
 

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/line_kinds.h"
 #include "tools/decentctl/view/markdown.h"
 #include "tools/decentctl/view/markdown_table.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/core/message.h"
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <optional>
 
+#include "node/base/text/text.h"
 #include "node/config/units.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

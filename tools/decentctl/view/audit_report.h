@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "node/history/audit.h"
+#include "node/proof/history/audit.h"
 
 namespace decentd {
 

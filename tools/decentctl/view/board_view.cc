@@ -8,9 +8,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
-#include "node/report/board_words.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/base/text/text.h"
+#include "node/questions/report/board_words.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {

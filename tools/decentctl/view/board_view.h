@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "node/report/board.h"
+#include "node/questions/report/board.h"
+#include "tools/decentctl/base/screen.h"
 #include "tools/decentctl/view/member_names.h"
-#include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/base/context.h"
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <span>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/answer_text.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/report/draft_events.h"
-#include "tools/decentctl/view/screen.h"
+#include "node/questions/report/draft_events.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/aggregate/score_table.h"
 #include "node/core/points.h"
 #include "node/core/second_pass.h"
@@ -13,17 +14,16 @@
 #include "node/proof/too_long.h"
 #include "node/proof/uncompared.h"
 #include "node/proof/veto_words.h"
-#include "node/report/board.h"
-#include "node/report/check_report.h"
-#include "node/report/disagreement.h"
-#include "node/report/review_report.h"
-#include "node/text/text.h"
+#include "node/questions/report/board.h"
+#include "node/questions/report/check_report.h"
+#include "node/questions/report/disagreement.h"
+#include "node/questions/report/review_report.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/board_view.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
 #include "tools/decentctl/view/quoted_text.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "nlohmann/json.hpp"
 #include "node/proof/objections.h"
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/member_names.h"
 

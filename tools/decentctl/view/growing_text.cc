@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/markdown.h"
 #include "tools/decentctl/view/markdown_table.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tools/decentctl/base/screen.h"
 #include "tools/decentctl/view/line_kinds.h"
-#include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 

@@ -4,14 +4,14 @@
 #include <cmath>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/proof/objections.h"
-#include "node/report/disagreement.h"
-#include "node/text/text.h"
+#include "node/questions/report/disagreement.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/quoted_text.h"
 #include "tools/decentctl/view/summary_view.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "node/report/round_report.h"
-#include "tools/decentctl/view/screen.h"
+#include "node/questions/report/round_report.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd {

@@ -4,10 +4,10 @@
 #include <numeric>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/markdown.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace markdown_table {

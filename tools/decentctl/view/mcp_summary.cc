@@ -3,11 +3,11 @@
 #include <utility>
 
 #include "node/proof/too_long.h"
-#include "node/report/check_report.h"
-#include "node/report/choice_report.h"
-#include "node/report/decent_json.h"
-#include "node/report/merge_report.h"
-#include "node/report/summary.h"
+#include "node/questions/report/check_report.h"
+#include "node/questions/report/choice_report.h"
+#include "node/questions/report/decent_json.h"
+#include "node/questions/report/merge_report.h"
+#include "node/questions/report/summary.h"
 #include "tools/decentctl/view/member_names.h"
 
 namespace decentd {

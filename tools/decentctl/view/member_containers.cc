@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "tools/decentctl/base/site.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 

@@ -6,9 +6,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
-#include "node/asking/model_names.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/base/text/text.h"
+#include "node/questions/asking/model_names.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "node/core/roster.h"
-#include "node/report/round_report.h"
-#include "tools/decentctl/view/screen.h"
+#include "node/questions/report/round_report.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -4,11 +4,11 @@
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
-#include "node/json/members.h"
+#include "node/base/json/members.h"
 #include "node/proof/bill.h"
-#include "node/report/json.h"
-#include "tools/decentctl/view/screen.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/questions/report/json.h"
+#include "tools/decentctl/base/screen.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {

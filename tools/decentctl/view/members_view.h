@@ -5,7 +5,7 @@
 #include <string>
 
 #include "tools/decentctl/base/invocation.h"
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -2,11 +2,12 @@
 
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/second_pass.h"
-#include "node/report/choice_report.h"
-#include "node/report/merge_report.h"
-#include "node/report/review_report.h"
-#include "node/text/text.h"
+#include "node/questions/report/choice_report.h"
+#include "node/questions/report/merge_report.h"
+#include "node/questions/report/review_report.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/findings.h"
@@ -14,7 +15,6 @@
 #include "tools/decentctl/view/receipt_report.h"
 #include "tools/decentctl/view/short_report.h"
 #include "tools/decentctl/view/summary_view.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <string>
 
-#include "node/report/round_report.h"
-#include "tools/decentctl/view/screen.h"
+#include "node/questions/report/round_report.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

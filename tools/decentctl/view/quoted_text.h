@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "node/report/round_report.h"
-#include "tools/decentctl/view/screen.h"
+#include "node/questions/report/round_report.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

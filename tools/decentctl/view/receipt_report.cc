@@ -6,14 +6,14 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "node/base/text/text.h"
 #include "node/core/candidates.h"
 #include "node/core/second_pass.h"
 #include "node/proof/objections.h"
-#include "node/report/choice_report.h"
-#include "node/report/decent_json.h"
-#include "node/text/text.h"
+#include "node/questions/report/choice_report.h"
+#include "node/questions/report/decent_json.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/bundle_report.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

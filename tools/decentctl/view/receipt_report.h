@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "node/proof/receipt.h"
-#include "node/report/json.h"
-#include "tools/decentctl/view/screen.h"
+#include "node/questions/report/json.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

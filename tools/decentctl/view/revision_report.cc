@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/core/check.h"
-#include "node/report/unconfirmed_answer.h"
-#include "node/text/text.h"
+#include "node/questions/report/unconfirmed_answer.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/quoted_text.h"
 #include "tools/decentctl/view/short_report.h"

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/base/invocation.h"
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

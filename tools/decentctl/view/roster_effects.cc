@@ -7,11 +7,11 @@
 #include <span>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_words.h"
 #include "node/core/limits.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

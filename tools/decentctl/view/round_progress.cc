@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/brief_causes.h"
 #include "tools/decentctl/view/member_problems.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -5,18 +5,18 @@
 #include <utility>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/proof/too_long.h"
-#include "node/report/check_report.h"
-#include "node/report/merge_report.h"
-#include "node/report/summary.h"
-#include "node/text/text.h"
+#include "node/questions/report/check_report.h"
+#include "node/questions/report/merge_report.h"
+#include "node/questions/report/summary.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/brief_causes.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/listed_results.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/revision_report.h"
 #include "tools/decentctl/view/summary_view.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "node/report/round_report.h"
+#include "node/questions/report/round_report.h"
 #include "tools/decentctl/base/invocation.h"
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 #include "tools/decentctl/view/summary_layout.h"
 
 namespace decentd {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/base/text/text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 

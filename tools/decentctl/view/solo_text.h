@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/report/draft_events.h"
+#include "node/questions/report/draft_events.h"
 #include "tools/decentctl/view/growing_text.h"
 
 namespace decentd {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/base/screen.h"
 
 namespace decentd {
 

@@ -7,12 +7,12 @@
 #include <optional>
 #include <span>
 
+#include "node/base/text/text.h"
 #include "node/core/aggregate/support.h"
 #include "node/proof/facts.h"
-#include "node/report/board.h"
-#include "node/report/check_report.h"
-#include "node/text/text.h"
-#include "tools/decentctl/view/terminal_text.h"
+#include "node/questions/report/board.h"
+#include "node/questions/report/check_report.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {

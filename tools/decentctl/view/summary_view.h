@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "node/report/round_report.h"
-#include "node/report/summary.h"
+#include "node/questions/report/round_report.h"
+#include "node/questions/report/summary.h"
+#include "tools/decentctl/base/screen.h"
 #include "tools/decentctl/view/member_names.h"
-#include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/summary_layout.h"
 
 namespace decentd {

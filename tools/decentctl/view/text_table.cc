@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm::anthropic {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "crypto/digest.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/rejections.h"
 #include "node/llm/backends/prompt.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "node/base/process/child_process.h"
+#include "node/base/process/scratch_directory.h"
 #include "node/llm/backend.h"
 #include "node/llm/model_options.h"
 #include "node/llm/output/clean_reply.h"
-#include "node/process/child_process.h"
-#include "node/process/scratch_directory.h"
 
 namespace decentd::llm {
 

@@ -2,10 +2,10 @@
 // program.
 #include <cstdlib>
 
-#include "node/json/members.h"
-#include "node/json/reader.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/exec/agent.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

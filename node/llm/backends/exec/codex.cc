@@ -3,10 +3,10 @@
 #include <fstream>
 #include <sstream>
 
-#include "node/json/members.h"
-#include "node/json/reader.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/exec/agent.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -14,14 +14,14 @@
 #include <vector>
 
 #include "node/llm/backends/call_queue.h"
-#include "node/process/child_process.h"
+#include "node/base/process/child_process.h"
 #include "node/llm/backends/exec/agent.h"
 #include "node/llm/backends/exec/exec_wire.h"
 #include "node/llm/backends/metering.h"
 #include "node/llm/backends/prompt.h"
 #include "node/llm/output/without_keys.h"
 #include "node/llm/usage.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

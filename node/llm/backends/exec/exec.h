@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
-#include "node/live_setting.h"
+#include "node/base/live_setting.h"
 #include "node/llm/backend.h"
 #include "node/llm/model_options.h"
 

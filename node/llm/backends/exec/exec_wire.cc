@@ -7,13 +7,13 @@
 
 #include "absl/strings/str_replace.h"
 #include "nlohmann/json.hpp"
-#include "node/json/reader.h"
-#include "node/json/json_text.h"
-#include "node/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/members.h"
 #include "node/llm/backends/chat_json.h"
 #include "node/llm/output/clean_reply.h"
 #include "node/llm/output/tool_reply.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

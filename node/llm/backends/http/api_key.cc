@@ -2,8 +2,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/reply_body.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -4,13 +4,13 @@
 #include <functional>
 #include <utility>
 
-#include "node/json/json_text.h"
+#include "node/base/json/json_text.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/billing.h"
 #include "node/llm/backends/http/thought_request.h"
 #include "node/llm/output/requested_json.h"
 #include "node/llm/usage.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -3,8 +3,9 @@
 #include <utility>
 #include <vector>
 
-#include "node/json/members.h"
-#include "node/json/reader.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/billing.h"
 #include "node/llm/backends/http/hosted_tools.h"
@@ -18,7 +19,6 @@
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/output/without_keys.h"
 #include "node/llm/usage.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "node/json/members.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/hosted_tools.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/usage.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

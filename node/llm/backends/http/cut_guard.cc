@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/llm/output/clean_reply.h"
 #include "node/llm/output/prompt_counts.h"
 #include "node/llm/usage.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "nlohmann/json.hpp"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

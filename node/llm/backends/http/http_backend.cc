@@ -13,9 +13,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/time/clock.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/core/limits.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
 #include "node/llm/backends/call_queue.h"
 #include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/cut_guard.h"
@@ -23,7 +24,6 @@
 #include "node/llm/backends/http/http_call.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/live_setting.h"
+#include "node/base/live_setting.h"
 #include "node/llm/backends/wire_format.h"
 
 namespace decentd::llm {

@@ -4,11 +4,11 @@
 #include <utility>
 #include <variant>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
 #include "node/llm/usage.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

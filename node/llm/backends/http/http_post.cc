@@ -11,10 +11,10 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "node/http/authorities.h"
+#include "node/base/http/authorities.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "node/llm/backends/http/reply_body.h"
-#include "node/text/text.h"
-#include "node/text/url.h"
 
 namespace decentd::llm {
 namespace {

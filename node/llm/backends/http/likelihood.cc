@@ -4,7 +4,7 @@
 #include <cmath>
 #include <vector>
 
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -6,7 +6,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "node/text/squeezed.h"
+#include "node/base/text/squeezed.h"
 
 namespace decentd::llm {
 namespace {

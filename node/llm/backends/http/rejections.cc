@@ -6,10 +6,10 @@
 #include <mutex>
 #include <utility>
 
-#include "node/json/members.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/hosted_tools.h"
 #include "node/llm/backends/http/token_limits.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

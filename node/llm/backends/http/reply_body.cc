@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/json/json_text.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/json_text.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 
 namespace decentd::llm {
 namespace {

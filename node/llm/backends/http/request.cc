@@ -6,13 +6,13 @@
 #include <string>
 #include <utility>
 
-#include "node/json/bounded_json.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
+#include "node/base/json/bounded_json.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/hosted_tools.h"
 #include "node/llm/backends/http/token_limits.h"
 #include "node/llm/backends/metering.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -8,7 +8,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "curl/curl.h"
-#include "node/json/members.h"
+#include "node/base/json/members.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -4,13 +4,13 @@
 #include <cstdint>
 #include <utility>
 
-#include "node/json/members.h"
-#include "node/json/reader.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/quotations.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/retry_delay.h"
 #include "node/llm/output/without_keys.h"
-#include "node/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

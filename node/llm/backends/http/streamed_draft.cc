@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/reply_body.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/strings/numbers.h"
-#include "node/json/members.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

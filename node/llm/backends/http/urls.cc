@@ -3,8 +3,8 @@
 #include <optional>
 #include <string_view>
 
-#include "node/text/text.h"
-#include "node/text/url.h"
+#include "node/base/text/text.h"
+#include "node/base/text/url.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {

@@ -2,8 +2,8 @@
 
 #include <string_view>
 
+#include "node/base/text/text.h"
 #include "node/llm/backends/http/reply_body.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

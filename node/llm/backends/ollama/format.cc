@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
-#include "node/json/members.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/chat_json.h"
-#include "node/text/text.h"
 
 namespace decentd::llm::ollama {
 namespace {

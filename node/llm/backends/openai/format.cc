@@ -7,10 +7,10 @@
 #include <string_view>
 #include <utility>
 
-#include "node/json/members.h"
+#include "node/base/json/members.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/chat_json.h"
 #include "node/llm/output/thought_tags.h"
-#include "node/text/text.h"
 
 namespace decentd::llm::openai {
 namespace {

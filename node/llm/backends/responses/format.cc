@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "node/asking/picture_tokens.h"
-#include "node/json/members.h"
+#include "node/base/json/members.h"
 #include "node/llm/backends/chat_json.h"
+#include "node/questions/asking/picture_tokens.h"
 
 namespace decentd::llm::responses {
 namespace {

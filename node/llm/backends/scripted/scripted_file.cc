@@ -4,10 +4,10 @@
 #include <limits>
 
 #include "nlohmann/json.hpp"
+#include "node/base/text/template.h"
+#include "node/base/text/text.h"
 #include "node/llm/answering.h"
 #include "node/llm/output/clean_reply.h"
-#include "node/text/template.h"
-#include "node/text/text.h"
 
 namespace decentd::llm {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "absl/status/status.h"
 #include "nlohmann/json.hpp"
-#include "node/json/reader.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "node/llm/backends/scripted/scripted_file.h"
-#include "node/text/text.h"
 #include "yaml-cpp/yaml.h"
 
 namespace decentd::llm {

@@ -10,19 +10,19 @@
 #include <vector>
 
 #include "absl/time/time.h"
-#include "node/asking/old_roster.h"
+#include "node/base/process/own_program.h"
+#include "node/base/process/run_program.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 #include "node/config/client_config.h"
-#include "node/process/own_program.h"
-#include "node/process/run_program.h"
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/questions/asking/old_roster.h"
 #include "tools/decentctl/base/council_choice.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/hook/hook.h"
 #include "tools/decentctl/hook/install/matcher.h"
 #include "tools/decentctl/hook/install/settings.h"
 #include "tools/decentctl/hook/journal.h"
 #include "tools/decentctl/hook/judges.h"
-#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 
 namespace decentd::hook {
 namespace {

@@ -10,11 +10,11 @@
 
 #include "absl/strings/str_replace.h"
 #include "nlohmann/json.hpp"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/process/child_process.h"
+#include "node/base/text/text.h"
 #include "node/config/files.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/process/child_process.h"
-#include "node/text/text.h"
 
 namespace decentd::hook {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "node/text/pattern.h"
-#include "node/text/text.h"
+#include "node/base/text/pattern.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/hook/transcript/excerpt.h"
 
 namespace decentd::hook {

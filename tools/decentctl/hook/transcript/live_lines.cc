@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/hook/transcript/transcript_line.h"
 
 namespace decentd::hook {

@@ -8,9 +8,9 @@
 #include "absl/strings/str_split.h"
 #include "nlohmann/json.hpp"
 #include "node/api/user_reply.h"
-#include "node/json/members.h"
-#include "node/json/reader.h"
-#include "node/text/text.h"
+#include "node/base/json/members.h"
+#include "node/base/json/reader.h"
+#include "node/base/text/text.h"
 #include "tools/decentctl/hook/decisions.h"
 #include "tools/decentctl/secrets/secret_files.h"
 

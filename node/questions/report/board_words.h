@@ -1,0 +1,32 @@
+// The words of a scoreboard, and its JSON. tools/dashboard/proof/board_words.js has the same words.
+// They contain no text of a member, apart from the labels. Pure, thread-safe.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/questions/report/board.h"
+#include "node/questions/report/json.h"
+
+namespace decentd {
+
+struct BoardWords {
+  // The meaning of a mark that the board uses.
+  struct Legend {
+    std::string mark, text;
+  };
+
+  std::string caption{};             // what a cell shows
+  std::string sentence{};            // why the winner has won
+  std::vector<std::string> notes{};  // one for each doubt
+  std::vector<Legend> legend{};
+  std::string others{};  // the scores of the judges that do not object; can be empty
+};
+
+BoardWords BoardInWords(const Board& board, const MemberLabel& label);
+
+// The board and its words, with the members' names.
+Json BoardJson(const std::optional<Board>& board);
+
+}  // namespace decentd

@@ -1,0 +1,4 @@
+add_subdirectory(http)
+add_subdirectory(json)
+add_subdirectory(log)
+add_subdirectory(text)

@@ -1,0 +1,3 @@
+add_subdirectory(asking)
+add_subdirectory(client)
+add_subdirectory(documents)

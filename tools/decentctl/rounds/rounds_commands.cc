@@ -1,0 +1,412 @@
+// decentctl rounds: the rounds of a node, and their proofs.
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "node/base/text/text.h"
+#include "node/config/files.h"
+#include "node/core/candidates.h"
+#include "node/core/nonce_marks.h"
+#include "node/core/second_pass.h"
+#include "node/questions/asking/proof_file.h"
+#include "node/questions/report/json.h"
+#include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/base/site.h"
+#include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/hook/call_report.h"
+#include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/rounds/cancel_command.h"
+#include "tools/decentctl/rounds/explain_command.h"
+#include "tools/decentctl/rounds/known_checks.h"
+#include "tools/decentctl/rounds/recover_command.h"
+#include "tools/decentctl/rounds/since_option.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/proof_view.h"
+#include "tools/decentctl/view/round_progress.h"
+#include "tools/decentctl/view/text_table.h"
+
+namespace decentd {
+namespace {
+
+using RoundState = RoundSummary::State;
+
+struct RoundsOptions : OnlineOptions {
+  RoundFilter filter;
+  std::vector<std::string> search;
+  std::string unfold;
+  std::string id = kLastRound, out;
+  bool details = false;
+};
+
+std::string WinnerOf(const RoundSummary& round, const Roster* roster) {
+  if (round.ending == "check") return "(check)";
+  if (round.winner && IsCandidate(*round.winner)) {
+    return absl::StrCat("answer ", CandidatePosition(*round.winner) + 1);
+  }
+  if (!round.winner) return "-";
+  // In another roster, the same index can have another model.
+  const bool known = roster != nullptr && roster->cluster_id() == round.cluster_id;
+  return RoundProgress(roster, MemberNames(known ? roster : nullptr)).NodeName(*round.winner);
+}
+
+// In the words of `ask`.
+std::string ListedResultOf(const RoundSummary& round, const Roster* roster) {
+  using enum Delivery::Ending;
+  if (round.outcome == OutcomeName(Outcome::kCancelled)) return "(cancelled)";
+  if (round.ending == "review") return "(review)";
+  if (round.ending == EndingName(kWithheld)) return "(call withheld)";
+  if (round.winner || round.ending == "check") return WinnerOf(round, roster);
+  if (round.ending == EndingName(kRefusal)) return "(declined)";
+  if (!round.ending.empty() && round.ending != EndingName(kFailed)) return "(no answer)";
+  return absl::StrCat("(", StateName(round.state), ")");
+}
+
+// The API's object with the winner's name from the trusted roster.
+Json ToJson(const RoundSummary& round, const Roster* roster) {
+  Json json = ToJson(round);
+  const bool has_winner = round.winner && round.ending != "check";
+  json["winner"] = has_winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
+  return json;
+}
+
+std::string QuestionOf(const RoundSummary& round) {
+  return round.state == RoundState::kRunning && !round.waiting_for.empty()
+             ? absl::StrCat("(", round.waiting_for, ") ", round.question)
+             : round.question;
+}
+
+// In a council of `up`, one person asks through all nodes.
+bool IsSharedCouncil(const OnlineSetup& setup) {
+  const up::fs::path home = up::CouncilFolder(setup.roster_file).value_or("").parent_path();
+  const bool of_up =
+      !up::Exists(home / "node.yaml") && up::Exists(home.parent_path() / "nodes/client/client.yaml");
+  return !of_up;
+}
+
+// A narrow terminal keeps its room for the question. Only a shared council has an asker.
+template <class Cell>
+std::vector<Cell> ListedColumns(std::vector<Cell> cells, const Screen& screen,
+                                const std::optional<Cell>& asker) {
+  if (screen.MaxLineWidth() + 1 < 80) cells.erase(cells.begin() + 2, cells.begin() + 4);
+  if (asker) cells.insert(cells.end() - 1, *asker);
+  return cells;
+}
+
+std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const Screen& screen) {
+  const bool shared = IsSharedCouncil(setup);
+  std::optional<TextTable::Column> asker_column;
+  if (shared) asker_column = {"asked by", TextTable::Align::kLeft, screen.MaxLineWidth() / 8};
+  TextTable table(ListedColumns<TextTable::Column>(
+      {{"round"}, {"started"}, {"winner", TextTable::Align::kLeft, screen.MaxLineWidth() / 4}, {"confidence"},
+       {"question", TextTable::Align::kLeft, 200}},
+      screen, asker_column));
+  for (const RoundSummary& round : found.rounds) {
+    const std::string level =
+        round.ending == "check" ? OutcomeOfStoredCheck(round.id, setup) : round.confidence;
+    std::vector<std::string> cells = {
+        round.id.Hex().substr(0, 8),
+        absl::FormatTime("%b %d %H:%M", absl::FromUnixMillis(round.started_unix_ms),
+                         absl::LocalTimeZone()),
+        ListedResultOf(round, setup.TrustedFor(round.cluster_id)),
+        level.empty() ? "-" : level, QuestionOf(round)};
+    if (const auto run = found.runs.find(round.id); run != found.runs.end() && run->second.rounds > 1) {
+      cells = {cells[0], cells[1], "", "",
+               Concat("[", run->second.kind, ": ", run->second.rounds, " rounds] ", round.question)};
+    }
+    std::optional<std::string> asker;
+    if (shared) asker = round.sponsor.empty() ? "-" : PrintableLine(round.sponsor);
+    table.Add(ListedColumns(cells, screen, asker));
+  }
+  return table.ToString(0, screen.width);
+}
+
+absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const RoundsOptions& options) {
+  RoundFilter filter = options.filter;
+  filter.search = Join(options.search, " ");
+  if (!options.unfold.empty() && options.unfold != "all") {
+    auto line = node.FindRounds({.id_prefix = options.unfold, .fold = true});
+    if (!line.ok()) return line;
+    if (line->runs.size() != 1) {
+      return absl::NotFoundError("--unfold needs the id of a folded line of 'rounds ls', or 'all'");
+    }
+    filter.run = line->runs.begin()->second.id;
+  }
+  filter.fold = !options.json && options.unfold.empty();
+  return node.FindRounds(filter);
+}
+
+// The words of a search can come from a local round, and a later node can be another operator's.
+absl::Status MaySearch(const OnlineSetup& setup, const CouncilClient& node) {
+  if (node.url() == setup.first_url) return absl::OkStatus();
+  const absl::StatusOr<NodeStatus> status = node.GetStatus();
+  if (!status.ok() || !status->shared) return status.status();
+  return absl::UnavailableError("not searched, because the council has other operators; use --node");
+}
+
+ExitCode List(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  const auto reply = AskOneOf<FoundRounds>(setup, [&](const CouncilClient& client) {
+    const absl::Status allowed = options.search.empty() ? absl::OkStatus() : MaySearch(setup, client);
+    return allowed.ok() ? RoundsToList(client, options) : allowed;
+  });
+  if (!reply.ok()) return FailOfCouncil(reply.status(), context);
+  const FoundRounds& found = reply->value;
+  if (!found.complete) {
+    context.Warn("the node is still indexing, so rounds can be missing; try again in a minute");
+  }
+  if (options.json) {
+    Json json = {{"node", reply->url}, {"rounds", Json::array()}, {"complete", found.complete}};
+    for (const RoundSummary& round : found.rounds) {
+      json["rounds"].push_back(ToJson(round, setup.TrustedFor(round.cluster_id)));
+    }
+    context.out << DumpJson(json);
+    return ExitCode::kOk;
+  }
+  // Standard output has only the table.
+  if (!found.rounds.empty()) {
+    context.out << ShortList(found, setup, context.screen);
+  } else if (options.search.empty() && options.filter.IsPlain()) {
+    context.err << "No rounds yet. To ask a question, run: "
+                << context.invocation.Advised("ask \"...\"") << "\n";
+  } else {
+    context.err << "No stored round matches.\n";
+  }
+  for (const RoundSummary& round : found.rounds) {
+    const auto run = found.runs.find(round.id);
+    if (run == found.runs.end() || run->second.rounds < 2) continue;
+    context.err << "To list a folded line, add: --unfold " << round.id.Hex().substr(0, 8) << "\n";
+    break;
+  }
+  if (found.rounds.size() == options.filter.limit) {
+    context.err << "For older rounds, use --search or --limit.\n";
+  }
+  return ExitCode::kOk;
+}
+
+// The proof does not show the asking member, so this is the word of the first reachable node.
+std::string AskerLine(const RoundId& round, const OnlineSetup& setup, const Screen& screen) {
+  if (!IsSharedCouncil(setup)) return "";
+  const auto summary = AskOneOf<RoundSummary>(
+      setup, [&](const CouncilClient& client) { return client.GetRound(round); });
+  if (!summary.ok() || summary->value.sponsor.empty()) return "";
+  return screen.Entry("Asked by   ", PrintableLine(summary->value.sponsor));
+}
+
+// REQUIRES: the round has no proof.
+ExitCode UnfinishedCode(const RoundSummary& round) {
+  return round.state == RoundState::kUndecided ? ExitCode::kGivenUp : ExitCode::kTimedOut;
+}
+
+// Shows a round without a proof, as a node reports it.
+ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
+                        const RoundSummary& round, const Roster* roster) {
+  if (options.json) {
+    Json json = ToJson(round, roster);
+    json["round_id"] = round.id.Hex();  // as for a finished round
+    context.out << DumpJson(json);
+  } else if (round.state == RoundState::kUndecided) {
+    context.out
+        << "State      abandoned without a decision (reported by one node, without a proof)\n"
+        << "Round      " << round.id.Hex().substr(0, 8) << "\n";
+  } else {
+    context.out << "Question   " << PrintableLine(round.question) << "\n"
+                << "State      " << StateName(round.state) << " since "
+                << FormatLocalTime(round.started_unix_ms) << ", " << round.answers << " answers, "
+                << round.sheets << " score sheets\n";
+    if (!round.waiting_for.empty()) {
+      context.out << "Waits for  " << PrintableLine(round.waiting_for) << "\n";
+    }
+    context.out << "Proof      none yet (reported by one node)\n"
+                << "Round      " << round.id.Hex().substr(0, 8) << "\n";
+  }
+  return UnfinishedCode(round);
+}
+
+absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
+  const auto rounds = AskOneOf<std::vector<RoundSummary>>(
+      setup, [](const CouncilClient& client) -> absl::StatusOr<std::vector<RoundSummary>> {
+        const auto last = client.FindRounds({.limit = 1, .id_prefix = "last"});
+        if (IsUnreachable(last.status())) return last.status();
+        if (last.ok() && !last->rounds.empty()) return last->rounds;
+        return client.ListRounds(100);  // the last round can be another key's
+      });
+  if (!rounds.ok()) return rounds.status();
+  // The list begins with the open rounds, however old they are.
+  const auto newest = std::ranges::max_element(rounds->value, {}, &RoundSummary::started_unix_ms);
+  if (newest != rounds->value.end()) return newest->id;
+  return absl::NotFoundError("the council has no round yet; ask a question with 'decentctl ask'");
+}
+
+// The round's verified proof, or the exit status after an error was reported. If there is no proof
+// and `show` is set, prints the state of the round.
+std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const RoundsOptions& options,
+                                            const OnlineSetup& setup, bool show) {
+  const absl::StatusOr<RoundId> id =
+      options.id == kLastRound ? FindLastRound(setup) : FindRound(setup.clients, options.id);
+  if (absl::IsInvalidArgument(id.status())) return context.Fail(ExitCode::kUsage, id.status());
+  if (!id.ok()) return FailOfCouncil(id.status(), context);
+  std::set<size_t> distrusted;
+  auto fetched = FetchChecked(setup.clients, 0, *id, setup.TrustedFor(*id), distrusted,
+                              [&](const std::string& what) { context.Warn(what); });
+  if (auto* bundle = std::get_if<FetchedBundle>(&fetched)) return std::move(*bundle);
+  const FetchFailure& failure = std::get<FetchFailure>(fetched);
+  if (failure.kind == FetchFailure::Kind::kInvalidProof) {
+    return context.Fail(ExitCode::kProofInvalid,
+                        "no node sent a valid proof: " + std::string(failure.status.message()));
+  }
+  // Prefers the report of a node that has not abandoned the round.
+  std::optional<RoundSummary> reported;
+  for (const auto& client : setup.clients) {
+    const auto round = client->GetRound(*id);
+    if (!round.ok()) continue;
+    reported = *round;
+    if (round->state != RoundState::kUndecided) break;
+  }
+  if (!reported) return FailOfCouncil(failure.status, context);
+  if (show) {
+    const ExitCode code = ShowUnfinished(context, options, *reported, setup.trusted());
+    if (!options.json) context.out << AskerLine(*id, setup, context.screen);
+    return code;
+  }
+  return context.Fail(
+      UnfinishedCode(*reported),
+      absl::StrCat("the round has no proof; state: ", StateName(reported->state),
+                   reported->waiting_for.empty() ? "" : ", waits for: ",
+                   PrintableLine(reported->waiting_for)));
+}
+
+ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  const auto fetched = FetchRound(context, options, setup, options.id);
+  if (const auto* failure = std::get_if<ExitCode>(&fetched)) return *failure;
+  // A script collects the answer of a detached question here, so it gets what `ask` would print.
+  Answered delivered = std::get<Answered>(fetched);
+  delivered.Demand(DemandOf(delivered.proof->query));
+  const bool is_withheld = delivered.delivery.ending == Delivery::Ending::kLowConfidence;
+  const ExitCode code = is_withheld ? ExitCode::kLowConfidence : ExitCodeOf(*delivered.proof);
+  if (options.json) {
+    Json json = RoundAsJson(ReportOf(delivered));
+    json["proof_from"] = delivered.from;
+    context.out << DumpJson(json);
+    return code;
+  }
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
+  const Screen& screen = context.screen;
+  const CheckedBundle& proof = report.proof;
+  const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen);
+  context.out << DescribeSignedQuestion(report, screen)
+              << (call && !options.details ? *call
+                                           : DescribeSignedResult(report, screen, options.details))
+              << AskerLine(proof.round, setup, screen);
+  if (!report.winner && !options.details) context.out << UnjudgedAnswers(report, screen);
+  if (!proof.authenticated) context.Warn(DescribeTrust(proof));
+  return code;
+}
+
+// The first round of a second pass. Without it, a verifier cannot check the query.
+std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBundle& round,
+                                         const OnlineSetup& setup) {
+  if (!IsMergePass(round.query)) return std::nullopt;
+  const RoundId& id = round.query.parent->round;
+  std::set<size_t> distrusted;
+  auto first = FetchChecked(setup.clients, 0, id, setup.TrustedFor(id), distrusted,
+                            [&](const std::string& what) { context.Warn(what); });
+  if (auto* fetched = std::get_if<FetchedBundle>(&first)) return std::move(fetched->bundle);
+  context.Warn(absl::StrCat("only the second pass is known; no node sent round ", id.Hex()));
+  return std::nullopt;
+}
+
+ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  const auto fetched = Fetch(context, options, setup, /*show=*/false);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  const CheckedBundle& bundle = std::get<FetchedBundle>(fetched).bundle;
+  const std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
+  const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
+  const std::string file =
+      options.out.empty() ? bundle.round.Hex().substr(0, 12) + ".bundle" : options.out;
+  const ExitCode code = bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+  if (file == "-" && !context.screen.terminal) {
+    context.out << bytes;
+    return code;
+  }
+  absl::Status saved = CheckOutputFile(file);
+  if (saved.ok()) saved = ReplaceFile(file, bytes);
+  if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
+  context.out << "Saved the proof of round " << bundle.round.Hex().substr(0, 8) << " to " << file
+              << " (" << FormatBytes(bytes.size()) << "), " << DescribeTrust(bundle) << "\n";
+  return code;
+}
+
+}  // namespace
+
+std::variant<Answered, ExitCode> FetchRound(const Context& context, const OnlineOptions& online,
+                                            const OnlineSetup& setup, const std::string& id) {
+  RoundsOptions options;
+  options.json = online.json;
+  options.id = id;
+  auto fetched = Fetch(context, options, setup, /*show=*/true);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  auto& [bundle, from] = std::get<FetchedBundle>(fetched);
+  std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
+  if (!first) return Answered{ResultOfOneRound(std::move(bundle)), from};
+  absl::StatusOr<InquiryResult> both = JoinPasses(*std::move(first), std::move(bundle));
+  if (!both.ok()) {
+    return context.Fail(ExitCode::kProofInvalid, "the second pass is invalid; failed check: " +
+                                                     PrintableLine(MessageOf(both.status())));
+  }
+  // The first winner has stayed, but the id names the second pass.
+  if (both->later && id != kLastRound) {
+    both->earlier = std::exchange(both->proof, std::exchange(both->later, nullptr));
+    both->earlier_round = both->earlier->round;
+    both->later_round.reset();
+    both->Derive();
+  }
+  return Answered{*std::move(both), from};
+}
+
+void AddRoundsCommands(CLI::App& app, Context& context) {
+  CLI::App* rounds =
+      app.add_subcommand("rounds", "Find and show earlier answers, and export or cancel rounds");
+  rounds->require_subcommand(1);
+  const auto add = [&](const char* name, const char* help, auto action) {
+    return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);
+  };
+  constexpr const char* kIdHelp =
+      "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)";
+  {
+    const auto [ls, options] = add("ls", "List or search the rounds of a node, newest first", List);
+    ls->add_option("--search", options->search, "Only rounds with all these words in the question or the answers")
+        ->type_name("WORDS");
+    AddSinceOption(ls, options->filter.since_unix_ms);
+    ls->add_option("--unfold", options->unfold, "List the rounds of this folded line, or of 'all'")
+        ->type_name("ID");
+    ls->add_option("--limit", options->filter.limit, "Maximum number of rounds")
+        ->capture_default_str()
+        ->check(CLI::Range(1u, 100'000u));
+    AddJsonFlag(ls, options->json);
+    SetExamples(ls, {"decentctl rounds ls", "decentctl rounds ls --search visa japan --since 7d",
+                     "decentctl rounds ls --limit 100 --json"});
+  }
+  {
+    const auto [show, options] = add("show", "Show a round and verify its proof", Show);
+    show->add_option("id", options->id, kIdHelp);
+    show->add_flag("--details", options->details, "Also show the hashes, and how the round ran");
+    AddJsonFlag(show, options->json);
+    SetExamples(show, {"decentctl rounds show", "decentctl rounds show 1f3a9c --json"});
+  }
+  {
+    const auto [save, options] = add("export", "Save the proof of a round to a file", Export);
+    save->add_option("id", options->id, kIdHelp);
+    save->add_option("--out", options->out,
+                     "File for the proof, or - for a pipe; an existing file is replaced (default: ID.bundle)");
+    SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
+  }
+  AddCancelCommand(*rounds, context);
+  AddRecoverCommand(*rounds, context);
+  AddExplainCommand(app, context);
+}
+
+}  // namespace decentd
