@@ -70,11 +70,11 @@ absl::StatusOr<Historian> Historian::Open(Store& store, const Ed25519Identity& s
 }
 
 void Historian::OnBulletin(const Digest& cluster_id, history::Bulletin bulletin) {
-  changed_ |= gossip_[cluster_id].Offer(std::move(bulletin));
+  changed_ |= relays_[cluster_id].Offer(std::move(bulletin));
 }
 
 void Historian::OnLink(const Digest& cluster_id, NodeIndex peer) {
-  gossip_[cluster_id].OnLink(peer);
+  relays_[cluster_id].OnLink(peer);
 }
 
 absl::Status Historian::Extend(Now now) {
@@ -94,28 +94,28 @@ absl::Status Historian::Step(const std::vector<Served>& served, Now now) {
   std::map<Digest, NodeSet> linked;
   for (const Served& one : served) linked[one.roster->cluster_id()] = one.linked;
   for (const auto& [cluster_id, peers] : linked_) {
-    if (!linked.contains(cluster_id)) gossip_.erase(cluster_id);
+    if (!linked.contains(cluster_id)) relays_.erase(cluster_id);
   }
   if (std::exchange(changed_, false) || linked != linked_) {
     for (const Served& one : served) {
-      status.Update(witness_.Observe(gossip_[one.roster->cluster_id()], *one.roster, now.unix_ms));
+      status.Update(witness_.Observe(relays_[one.roster->cluster_id()], *one.roster, now.unix_ms));
     }
     for (const Served& one : served)
-      status.Update(Publish(one, gossip_[one.roster->cluster_id()], now));
+      status.Update(Publish(one, relays_[one.roster->cluster_id()], now));
     changed_ = !status.ok();
   }
   linked_ = std::move(linked);
   for (const Served& one : served) {
     const NodeIndex self = one.roster->FindKey(self_->public_key()).value_or(NodeIndex{});
-    history::Gossip& gossip = gossip_[one.roster->cluster_id()];
-    gossip.DelayForwarding(self, one.linked, now.monotonic_ms,
-                           kWavesBeforeForwarding * WaveMs(one.roster->n()));
-    gossip.Flush(self, one.linked, now.monotonic_ms, one.send);
+    history::BulletinRelay& relay = relays_[one.roster->cluster_id()];
+    relay.DelayForwarding(self, one.linked, now.monotonic_ms,
+                          kWavesBeforeForwarding * WaveMs(one.roster->n()));
+    relay.Flush(self, one.linked, now.monotonic_ms, one.send);
   }
   return status;
 }
 
-absl::Status Historian::Publish(const Served& served, history::Gossip& gossip, Now now) {
+absl::Status Historian::Publish(const Served& served, history::BulletinRelay& relay, Now now) {
   const Roster& roster = *served.roster;
   const history::Checkpoint head = log_.checkpoint();
   history::Bulletin own{.linked = served.linked, .notes = {history::Note::Sign(head, *self_)}};
@@ -125,7 +125,7 @@ absl::Status Historian::Publish(const Served& served, history::Gossip& gossip, N
   history::Book cosigned;
   if (witnessed_) cosigned.AddVerified(*witnessed_);
   cosigned.Add(own.notes.front());
-  for (const auto& [author, kept] : gossip.kept()) {
+  for (const auto& [author, kept] : relay.kept()) {
     for (const history::Note& note : kept.bulletin.notes) {
       const uint64_t size = note.checkpoint.size;
       if (note.checkpoint.origin != head.origin || note.cosignatures.empty()) continue;
@@ -141,7 +141,7 @@ absl::Status Historian::Publish(const Served& served, history::Gossip& gossip, N
     witnessed_ = *witnessed;
   }
   absl::Status status = AdvanceSequence(now);
-  if (status.ok()) gossip.Publish(own, roster, *self_, sequence_);
+  if (status.ok()) relay.Publish(own, roster, *self_, sequence_);
   return status;
 }
 
@@ -167,8 +167,8 @@ history::Book Historian::KnownNotes() const {
     for (const history::Note& note : held.earlier) book.Add(note);
     for (const history::Note& note : held.conflict) book.Add(note);
   }
-  for (const auto& [cluster_id, gossip] : gossip_) {
-    for (const auto& [author, kept] : gossip.kept()) {
+  for (const auto& [cluster_id, relay] : relays_) {
+    for (const auto& [author, kept] : relay.kept()) {
       for (const history::Note& note : kept.bulletin.notes) book.Add(note);
     }
   }

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/proof/history/gossip.h"
+#include "node/proof/history/bulletin_relay.h"
 #include "node/proof/history/log.h"
 #include "node/proof/history/stock.h"
 #include "node/proof/history/witness.h"
@@ -27,7 +27,7 @@ class Historian {
   struct Served {
     const Roster* roster;
     NodeSet linked;
-    history::Gossip::Send send;
+    history::BulletinRelay::Send send;
   };
   struct Standing {
     history::Checkpoint checkpoint;
@@ -54,7 +54,7 @@ class Historian {
   Historian(Store& store, const Ed25519Identity& self, const history::StatedRetention& retention,
             history::Log log, history::Witness witness);
   absl::Status Extend(Now now);
-  absl::Status Publish(const Served& served, history::Gossip& gossip, Now now);
+  absl::Status Publish(const Served& served, history::BulletinRelay& relay, Now now);
   absl::Status AdvanceSequence(Now now);
   history::Book KnownNotes() const;
   absl::StatusOr<std::string> ServeRange(std::string_view what, uint64_t from, uint64_t size) const;
@@ -65,9 +65,9 @@ class Historian {
   history::Log log_;
   history::Witness witness_;
   LeafCollector collector_;
-  std::map<Digest, history::Gossip> gossip_;  // by cluster_id
-  std::map<Digest, NodeSet> linked_;          // of the served rosters, at the last step
-  std::optional<history::Note> witnessed_;    // the largest witnessed checkpoint of the own log
+  std::map<Digest, history::BulletinRelay> relays_;  // by cluster_id
+  std::map<Digest, NodeSet> linked_;                 // of the served rosters, at the last step
+  std::optional<history::Note> witnessed_;  // the largest witnessed checkpoint of the own log
   int64_t extended_minute_ = -1;
   int64_t sequence_ = 0, reserved_sequence_ = 0;  // of the own bulletins; the second is durable
   bool busy_ = false, changed_ = true;

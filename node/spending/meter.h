@@ -14,7 +14,7 @@ namespace decentd::spending {
 // A lower token limit would mostly pay for a cut reply.
 inline constexpr int64_t kShortReplyTokens = 256;
 
-// Of a probe (silence.h). OpenAI accepts no lower limit.
+// Of a probe (circuit_breaker.h). OpenAI accepts no lower limit.
 inline constexpr int64_t kProbeReplyTokens = 16;
 
 // The token limits that one request can carry. All of them include the model's thoughts.

@@ -33,7 +33,7 @@ void Spending::OpenRequest::Abandon() {
   const std::lock_guard lock(spending_.mutex_);
   late_since_ms_ = spending_.options_.now_unix_ms();
   if (is_probe()) return;
-  spending_.SilenceOf(terms_.request.phase, terms_.row.second).OnLate(terms_.amount);
+  spending_.BreakerOf(terms_.request.phase, terms_.row.second).OnLate(terms_.amount);
 }
 
 void Spending::OpenRequest::OnStoppedStream() {
@@ -41,9 +41,9 @@ void Spending::OpenRequest::OnStoppedStream() {
   if (is_stopped_stream_ || is_probe()) return;
   const std::lock_guard lock(spending_.mutex_);
   is_stopped_stream_ = true;
-  Silence& silence = spending_.SilenceOf(terms_.request.phase, terms_.row.second);
-  silence.OnLateEnd(terms_.amount, /*is_lost=*/false);
-  silence.OnProbeReply();
+  CircuitBreaker& breaker = spending_.BreakerOf(terms_.request.phase, terms_.row.second);
+  breaker.OnLateEnd(terms_.amount, /*is_lost=*/false);
+  breaker.OnProbeReply();
 }
 
 void Spending::OpenRequest::End(const Usage& reported, int64_t reply_tokens) {
@@ -95,7 +95,7 @@ void Spending::OpenRequest::Settle(Ending ending, const Usage& usage, int64_t re
     change.estimated += estimate;
   }
   if (!terms_.binds) return;
-  InformSilence(ending);
+  InformBreaker(ending);
   const int64_t written = WrittenTokens(usage, reply_tokens);
   if (is_probe() || written == 0) return;
   ReplyHistory& history = spending_.histories_[terms_.row.second];
@@ -106,20 +106,20 @@ void Spending::OpenRequest::Settle(Ending ending, const Usage& usage, int64_t re
   }
 }
 
-void Spending::OpenRequest::InformSilence(Ending ending) {
-  Silence& silence = spending_.SilenceOf(terms_.request.phase, terms_.row.second);
+void Spending::OpenRequest::InformBreaker(Ending ending) {
+  CircuitBreaker& breaker = spending_.BreakerOf(terms_.request.phase, terms_.row.second);
   const bool is_lost = ending == Ending::kBroken || ending == Ending::kClosed;
   if (is_probe()) {
-    if (is_lost) return silence.OnProbeLost();
+    if (is_lost) return breaker.OnProbeLost();
     // Some servers reject such a low token limit, which is a reply too.
-    return silence.OnProbeReply();
+    return breaker.OnProbeReply();
   }
   if (late_since_ms_ && !is_stopped_stream_) {
-    silence.OnLateEnd(terms_.amount, is_lost);
+    breaker.OnLateEnd(terms_.amount, is_lost);
   } else if (ending == Ending::kBroken) {
-    silence.OnBroken(terms_.amount);
+    breaker.OnBroken(terms_.amount);
   }
-  if (ending == Ending::kReply) silence.OnReply();
+  if (ending == Ending::kReply) breaker.OnReply();
 }
 
 }  // namespace decentd::spending

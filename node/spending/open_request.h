@@ -46,7 +46,7 @@ class Spending::OpenRequest final : public ReservedCost {
   void Finish(Ending ending, const Usage& reported, int64_t reply_tokens);
   void WriteNotes(int64_t written) const;
   void Settle(Ending ending, const Usage& reported, int64_t reply_tokens);
-  void InformSilence(Ending ending);  // REQUIRES: the mutex of the Spending
+  void InformBreaker(Ending ending);  // REQUIRES: the mutex of the Spending
 
   Spending& spending_;
   const Terms terms_;

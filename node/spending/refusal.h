@@ -45,7 +45,7 @@ enum class BudgetSource : uint8_t { kNodeYaml, kUp, kCompose };
 absl::Status StatusOf(const Refusal& refusal, BudgetSource source);
 // Without the sums, so that the text stays the same for the rest of the day.
 std::string SpentLimitInWords(const Refusal& refusal, BudgetSource source);
-// `held`: as in Silence. The first status is DEADLINE_EXCEEDED.
+// `held`: as in CircuitBreaker. The first status is DEADLINE_EXCEEDED.
 absl::Status StatusOfSilence(const LimitBalance& balance, const Amount& held);
 absl::Status StatusOfTooMuchHeld(const LimitBalance& balance, const Amount& held,
                                  BudgetSource source);

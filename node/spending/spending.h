@@ -20,9 +20,9 @@
 #include <utility>
 #include <vector>
 
+#include "node/spending/circuit_breaker.h"
 #include "node/spending/meter.h"
 #include "node/spending/round_plan.h"
-#include "node/spending/silence.h"
 #include "node/spending/tariff.h"
 
 namespace decentd::spending {
@@ -147,8 +147,8 @@ class Spending {
   std::optional<Refusal> CheckOwnPart(const RoundShape& round, const Payer& payer,
                                       const Request& answer, bool answers) const;
   Amount OpenDisputesOf(const Account& payer) const;
-  Silence& SilenceOf(Phase phase, const Account& payer) {
-    return silences_[{ModelOf(phase), payer}];
+  CircuitBreaker& BreakerOf(Phase phase, const Account& payer) {
+    return breakers_[{ModelOf(phase), payer}];
   }
   // Also learns which of this node's calls are awaited.
   QueuedCost SumOfQueued(const QueuedCalls::ByNodeAndRound& calls);
@@ -181,8 +181,8 @@ class Spending {
   // Both have ids as in RoundShape.
   std::set<std::string> awaited_rounds_;
   std::vector<std::string> ended_rounds_;  // that can still be among the QueuedCalls
-  std::map<std::pair<std::string, Account>, Silence> silences_;  // by model and payer
-  std::map<Account, ReplyHistory> histories_;                    // by payer
+  std::map<std::pair<std::string, Account>, CircuitBreaker> breakers_;  // by model and payer
+  std::map<Account, ReplyHistory> histories_;                           // by payer
   RatesByNode sharing_nodes_;
   std::string notice_;
   int64_t notice_until_ms_ = 0;

@@ -140,23 +140,24 @@ QueuedCost Spending::SumOfQueued(const QueuedCalls::ByNodeAndRound& calls) {
 Spending::Decision Spending::DecideFor(const Payer& payer, RoundBudget& round,
                                        const Request& request, const Notes& notes,
                                        const Allowance& allowance, const Page& page, Rows& rows) {
-  using enum Silence::Step;
+  using enum CircuitBreaker::Step;
   const RowKey key{page, payer.account};
   const Tariff& tariff = TariffOf(request.phase);
   if (!allowance.Counts(tariff.RatesFor(request.prompt_tokens).Of(1, 1))) {
     return {Open(round, request, key, allowance, nullptr, rows)};
   }
   const int64_t now_ms = options_.now_unix_ms();
-  Silence& silence = SilenceOf(request.phase, payer.account);
-  const Silence::Step step = request.probe_prompt_tokens ? silence.Next(allowance, now_ms) : kSend;
-  const Amount held = silence.held();
+  CircuitBreaker& breaker = BreakerOf(request.phase, payer.account);
+  const CircuitBreaker::Step step =
+      request.probe_prompt_tokens ? breaker.Next(allowance, now_ms) : kSend;
+  const Amount held = breaker.held();
   if (step == kAwaitProbe) return {nullptr};
   if (step == kNoReply) return {StatusOfSilence(allowance.TightestFor(held), held)};
   if (step == kTooMuchHeld) {
     return {StatusOfTooMuchHeld(allowance.TightestFor(held), held, options_.budget_source)};
   }
   if (auto probe = step == kProbe ? OpenProbe(request, key, allowance, rows) : nullptr) {
-    silence.OnSent(step, now_ms);
+    breaker.OnSent(step, now_ms);
     return {std::move(probe)};
   }
 
@@ -174,7 +175,7 @@ Spending::Decision Spending::DecideFor(const Payer& payer, RoundBudget& round,
             .is_refusal = true};
   }
   const Start& start = std::get<Start>(planned.outcome);
-  silence.OnSent(step, now_ms);
+  breaker.OnSent(step, now_ms);
   OnStart(round, request, payer.account, start);
   return {Open(round, request, key, allowance, &start, rows), planned.notes};
 }

@@ -29,7 +29,7 @@ OFFER = """async (data) => {
 }"""
 QUOTES = """async (data) => {
   const [{ readBundle }, { boardView }] =
-    await Promise.all([import('/proof/verify.js'), import('/board_view.js')]);
+    await Promise.all([import('/proof/verify.js'), import('/scoreboard_view.js')]);
   const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
   const quotes = [...boardView(report).querySelectorAll('q')];
   return [...new Set(quotes.map((quote) => quote.textContent))];

@@ -164,7 +164,7 @@ TEST_F(SpendingTest, NobodyWaitsForAStoppedStream) {
   EXPECT_NE(*Begin(*round, 10), nullptr);
 }
 
-class SilenceTest : public SpendingTest {
+class CircuitBreakerTest : public SpendingTest {
  protected:
   auto Call(const std::string& member = "self") {
     return (*Reserve(node_, member, 1))->Begin({.reply = ReplyRange(), .probe_prompt_tokens = 10});
@@ -185,7 +185,7 @@ class SilenceTest : public SpendingTest {
   std::vector<std::unique_ptr<ReservedCost>> late_;
 };
 
-TEST_F(SilenceTest, AThinkerMissesNoQuestionUntilItHoldsAThird) {
+TEST_F(CircuitBreakerTest, AThinkerMissesNoQuestionUntilItHoldsAThird) {
   int probes = 0;
   for (int question = 0; question < 20; ++question) probes += MissRound();
   EXPECT_EQ(probes, 3);
@@ -196,7 +196,7 @@ TEST_F(SilenceTest, AThinkerMissesNoQuestionUntilItHoldsAThird) {
   EXPECT_FALSE(MissRound());
 }
 
-TEST_F(SilenceTest, StoppedStreamsAreNotSilentAndDelayNoCall) {
+TEST_F(CircuitBreakerTest, StoppedStreamsAreNotSilentAndDelayNoCall) {
   for (int stop = 0; stop < 20; ++stop) {
     const auto round = *Reserve(node_, "self", 1);
     const auto& stream = late_.emplace_back(
@@ -211,7 +211,7 @@ TEST_F(SilenceTest, StoppedStreamsAreNotSilentAndDelayNoCall) {
   EXPECT_TRUE((*Call())->is_probe());
 }
 
-TEST_F(SilenceTest, CallsAwaitAFreshProbeAndAbstainUntilTheNextOne) {
+TEST_F(CircuitBreakerTest, CallsAwaitAFreshProbeAndAbstainUntilTheNextOne) {
   for (int question = 0; question < 5; ++question) EXPECT_FALSE(MissRound());
   const auto probe = *Call();
   EXPECT_EQ(probe->reply_tokens(), kProbeReplyTokens);
@@ -226,7 +226,7 @@ TEST_F(SilenceTest, CallsAwaitAFreshProbeAndAbstainUntilTheNextOne) {
   EXPECT_FALSE((*Call())->is_probe());
 }
 
-TEST_F(SilenceTest, BrokenProbesAreRepeatedAfterGrowingPauses) {
+TEST_F(CircuitBreakerTest, BrokenProbesAreRepeatedAfterGrowingPauses) {
   for (int question = 0; question < 5; ++question) EXPECT_FALSE(MissRound());
   (*Call())->EndBroken(kProbeReplyTokens);
   for (const int64_t pause_ms : {1'000, 1'000, 2'000, 4'000}) {

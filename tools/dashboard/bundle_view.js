@@ -2,7 +2,7 @@
 
 import { append, causeList, fill, fold, h, notice, section, words } from './dom.js';
 import { firstAnswer, otherAnswers, wholeText } from './answers.js';
-import { boardView, decisionFindings } from './board_view.js';
+import { boardView, decisionFindings } from './scoreboard_view.js';
 import { causesOf } from './causes.js';
 import {
   explainingFacts, firstPlace, notNeededInWords, panelFacts, withheldBadge, withheldNotice,

@@ -55,12 +55,12 @@ std::optional<Witness::Held> Witness::After(const Held* held, const Note& note,
   return after;
 }
 
-absl::Status Witness::Observe(const Gossip& gossip, const Roster& roster, int64_t unix_ms) {
+absl::Status Witness::Observe(const BulletinRelay& relay, const Roster& roster, int64_t unix_ms) {
   std::map<PublicKey, Held> all = held_;
   WriteBatch writes;
   // The owners' notes come first, so that the others are compared with the newest ones.
   for (const bool of_owners : {true, false}) {
-    for (const auto& [author, kept] : gossip.kept()) {
+    for (const auto& [author, kept] : relay.kept()) {
       for (const Note& note : kept.bulletin.notes) {
         const PublicKey& owner = note.checkpoint.origin.owner;
         if (owner == self_->public_key() || (owner == roster.node(author).key) != of_owners)

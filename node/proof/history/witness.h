@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/proof/history/gossip.h"
+#include "node/proof/history/bulletin_relay.h"
 #include "node/proof/history/note.h"
 #include "storage/store.h"
 
@@ -32,7 +32,7 @@ class Witness {
 
   // Cosigns the authors' checkpoints, and looks for contradictions in all notes. The changes are
   // visible only after they are durable: a forgotten cosignature would allow a fork.
-  absl::Status Observe(const Gossip& gossip, const Roster& roster, int64_t unix_ms);
+  absl::Status Observe(const BulletinRelay& relay, const Roster& roster, int64_t unix_ms);
 
   const std::map<PublicKey, Held>& held() const { return held_; }
 

@@ -3,7 +3,7 @@
 
 #include <limits>
 
-#include "node/proof/history/gossip.h"
+#include "node/proof/history/bulletin_relay.h"
 #include "node/proof/history/page.h"
 #include "tests/proof/history/samples.h"
 
@@ -113,9 +113,9 @@ TEST(HistoryNote, IsWitnessedByAQuorumOfMembers) {
 }
 
 std::string PublishedBytes(const Bulletin& bulletin, int author) {
-  Gossip gossip;
-  gossip.Publish(bulletin, RosterOfFour(), IdentityOf(author), 7000);
-  return gossip.kept().at(IndexOf(author)).bulletin.bytes;
+  BulletinRelay relay;
+  relay.Publish(bulletin, RosterOfFour(), IdentityOf(author), 7000);
+  return relay.kept().at(IndexOf(author)).bulletin.bytes;
 }
 
 TEST(HistoryBulletin, NeedsTheSignatureOfAMember) {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/proof/history/gossip.h"
+#include "node/proof/history/bulletin_relay.h"
 #include "storage/mem_store.h"
 #include "tests/proof/history/samples.h"
 
@@ -34,9 +34,9 @@ absl::Status ShowTo(Witness& witness, const Showing& showing) {
   for (uint64_t from = 0; showing.proofs && from < shown.checkpoint.size; ++from) {
     bulletin.proofs[from] = ConsistencyProof(shown.tree.subtrees(), from, shown.checkpoint.size);
   }
-  Gossip gossip;
-  gossip.Publish(bulletin, RosterOfFour(), IdentityOf(showing.author), 1000);
-  return witness.Observe(gossip, RosterOfFour(), 1000);
+  BulletinRelay relay;
+  relay.Publish(bulletin, RosterOfFour(), IdentityOf(showing.author), 1000);
+  return witness.Observe(relay, RosterOfFour(), 1000);
 }
 
 // The cosigned checkpoint, then the last one of an earlier log, and those that conflict.
@@ -104,11 +104,11 @@ TEST(HistoryWitness, CosignsOnlyAfterADurableWrite) {
   EXPECT_EQ(store.writes(), 1u);
 }
 
-class HistoryGossip : public ::testing::Test {
+class HistoryRelay : public ::testing::Test {
  protected:
   static Bulletin Of(int author, int64_t unix_ms, const std::vector<int>& linked,
                      size_t hashes = 0) {
-    Gossip own;
+    BulletinRelay own;
     own.Publish({.linked = NodesOf(linked), .proofs = {{1, Hashes(hashes)}}}, RosterOfFour(),
                 IdentityOf(author), unix_ms);
     return own.kept().at(IndexOf(author)).bulletin;
@@ -116,34 +116,34 @@ class HistoryGossip : public ::testing::Test {
   // "1>3" if the bulletin of node 1 is sent to node 3.
   std::string Flushed(int64_t pause_ms = 10'000, int full_link = -1) {
     std::vector<std::string> sent;
-    gossip.Flush(IndexOf(0), NodesOf({1, 2, 3}), now_ms += pause_ms,
-                 [&](NodeIndex peer, const std::string& bytes) {
-                   if (peer.value == full_link) return false;
-                   const NodeIndex author = Bulletin::Read(bytes, RosterOfFour()).value().author;
-                   sent.push_back(Concat(author.value, ">", peer.value));
-                   return true;
-                 });
+    relay.Flush(IndexOf(0), NodesOf({1, 2, 3}), now_ms += pause_ms,
+                [&](NodeIndex peer, const std::string& bytes) {
+                  if (peer.value == full_link) return false;
+                  const NodeIndex author = Bulletin::Read(bytes, RosterOfFour()).value().author;
+                  sent.push_back(Concat(author.value, ">", peer.value));
+                  return true;
+                });
     return Join(sent, " ");
   }
 
-  Gossip gossip;
+  BulletinRelay relay;
   int64_t now_ms = 0;
 };
 
-TEST_F(HistoryGossip, SendsEachChangeOnceOnEachLink) {
+TEST_F(HistoryRelay, SendsEachChangeOnceOnEachLink) {
   const Bulletin own{.linked = NodesOf({1, 2, 3})};
-  gossip.Publish(own, RosterOfFour(), IdentityOf(0), 1000);
+  relay.Publish(own, RosterOfFour(), IdentityOf(0), 1000);
   EXPECT_EQ(Flushed(10'000, /*full_link=*/2), "0>1 0>3");
   EXPECT_EQ(Flushed(), "0>2");
-  gossip.Publish(own, RosterOfFour(), IdentityOf(0), 2000);
+  relay.Publish(own, RosterOfFour(), IdentityOf(0), 2000);
   EXPECT_EQ(Flushed(), "");
-  gossip.OnLink(IndexOf(3));
+  relay.OnLink(IndexOf(3));
   EXPECT_EQ(Flushed(), "0>3");
 }
 
-TEST_F(HistoryGossip, SendsANewProofButNotTheRemovalOfOne) {
+TEST_F(HistoryRelay, SendsANewProofButNotTheRemovalOfOne) {
   const auto after = [&](const Bulletin& own) {
-    gossip.Publish(own, RosterOfFour(), IdentityOf(0), now_ms);
+    relay.Publish(own, RosterOfFour(), IdentityOf(0), now_ms);
     return Flushed();
   };
   EXPECT_NE(after({.proofs = {{1, Hashes(1)}}}), "");
@@ -153,20 +153,20 @@ TEST_F(HistoryGossip, SendsANewProofButNotTheRemovalOfOne) {
   EXPECT_NE(after({.linked = NodesOf({1})}), "");
 }
 
-TEST_F(HistoryGossip, ForwardsOnlyToPeersThatTheAuthorDoesNotReach) {
-  EXPECT_TRUE(gossip.Offer(Of(1, 1000, {0, 2, 3})));
+TEST_F(HistoryRelay, ForwardsOnlyToPeersThatTheAuthorDoesNotReach) {
+  EXPECT_TRUE(relay.Offer(Of(1, 1000, {0, 2, 3})));
   EXPECT_EQ(Flushed(), "");
-  EXPECT_TRUE(gossip.Offer(Of(1, 2000, {0, 2})));
+  EXPECT_TRUE(relay.Offer(Of(1, 2000, {0, 2})));
   EXPECT_EQ(Flushed(), "1>3");
-  EXPECT_FALSE(gossip.Offer(Of(1, 2000, {0, 2})));
-  EXPECT_FALSE(gossip.Offer(Of(1, 1500, {0})));
+  EXPECT_FALSE(relay.Offer(Of(1, 2000, {0, 2})));
+  EXPECT_FALSE(relay.Offer(Of(1, 1500, {0})));
   EXPECT_EQ(Flushed(), "");
 }
 
-TEST_F(HistoryGossip, WaitsForABulletinWithMoreLinksButNotIndefinitely) {
+TEST_F(HistoryRelay, WaitsForABulletinWithMoreLinksButNotIndefinitely) {
   const auto after = [&](const std::vector<int>& linked) {
-    gossip.Offer(Of(1, now_ms += 1000, linked));
-    gossip.DelayForwarding(IndexOf(0), NodesOf({1, 2, 3}), now_ms, 2000);
+    relay.Offer(Of(1, now_ms += 1000, linked));
+    relay.DelayForwarding(IndexOf(0), NodesOf({1, 2, 3}), now_ms, 2000);
     return Flushed(0);
   };
   EXPECT_EQ(after({0}), "");
@@ -176,18 +176,18 @@ TEST_F(HistoryGossip, WaitsForABulletinWithMoreLinksButNotIndefinitely) {
   EXPECT_EQ(after({0, 2}), "1>3");
 }
 
-TEST_F(HistoryGossip, ContinuesItsSequenceAfterARestartWithAnEarlierClock) {
+TEST_F(HistoryRelay, ContinuesItsSequenceAfterARestartWithAnEarlierClock) {
   const Bulletin before = Of(0, 9000, {1});
-  gossip.Offer(before);
-  gossip.Publish({.linked = NodesOf({2})}, RosterOfFour(), IdentityOf(0), 1000);
-  EXPECT_TRUE(gossip.kept().at(IndexOf(0)).bulletin.Replaces(before));
+  relay.Offer(before);
+  relay.Publish({.linked = NodesOf({2})}, RosterOfFour(), IdentityOf(0), 1000);
+  EXPECT_TRUE(relay.kept().at(IndexOf(0)).bulletin.Replaces(before));
 }
 
-TEST_F(HistoryGossip, DelaysTheNextBulletinAfterALargeOne) {
-  gossip.Offer(Of(1, 1000, {0, 2}, 1000));
+TEST_F(HistoryRelay, DelaysTheNextBulletinAfterALargeOne) {
+  relay.Offer(Of(1, 1000, {0, 2}, 1000));
   EXPECT_EQ(Flushed(), "1>3");
-  gossip.Offer(Of(1, 2000, {0, 2}));
-  gossip.Offer(Of(2, 2000, {0, 1}));
+  relay.Offer(Of(1, 2000, {0, 2}));
+  relay.Offer(Of(2, 2000, {0, 1}));
   EXPECT_EQ(Flushed(1), "2>3");
   EXPECT_EQ(Flushed(), "1>3");
 }

@@ -108,9 +108,9 @@ std::string Forger::BulletinFor(const Roster& roster, NodeIndex peer) {
   for (const auto& [owner, note] : seen_) {
     if (roster.FindKey(owner)) own.notes.push_back(Cosign(note));
   }
-  history::Gossip gossip;
-  gossip.Publish(own, roster, self_, ++sequence_);
-  return gossip.kept().begin()->second.bulletin.bytes;
+  history::BulletinRelay relay;
+  relay.Publish(own, roster, self_, ++sequence_);
+  return relay.kept().begin()->second.bulletin.bytes;
 }
 
 std::optional<std::string> Forger::Replay(const Roster& roster) {

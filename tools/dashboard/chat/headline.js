@@ -1,6 +1,6 @@
 // The line above a council's answer, and the folded board that it opens.
 
-import { decisionFindings } from '../board_view.js';
+import { decisionFindings } from '../scoreboard_view.js';
 import { leadTo, levelLine } from '../confidence_view.js';
 import { h } from '../dom.js';
 import { plural } from '../format.js';

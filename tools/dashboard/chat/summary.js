@@ -1,6 +1,6 @@
 // The line under an answer, and what it opens: the proof, and all answers if no board has them.
 
-import { boardView, decisionFindings } from '../board_view.js';
+import { boardView, decisionFindings } from '../scoreboard_view.js';
 import { levelLine } from '../confidence_view.js';
 import { resultList } from '../disagreement.js';
 import { fill, h, words } from '../dom.js';

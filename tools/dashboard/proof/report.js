@@ -10,7 +10,7 @@
 // unless the round is decided.
 import { aggregate } from './aggregate.js';
 import { assuranceOf, heldForExhausted } from './assurance.js';
-import { boardOf } from './board.js';
+import { boardOf } from './scoreboard.js';
 import { fromHex, toHex } from './bytes.js';
 import { checkOf } from './check.js';
 import { isCheckQuery } from './check_words.js';

@@ -43,9 +43,9 @@ LastQuestion AfterOwnEvent(const LastQuestion& last, const QuestionEvent& event)
   return AfterEvent(last, event, OwnOrigin());
 }
 
-// Unlike a seat, it stays the same if a program such as make starts a shell for each command.
+// Unlike an invoker, it stays the same if a program such as make starts a shell for each command.
 std::string AskerOfCommand() {
-  static const std::string asker = SeatsOfCommand().empty() ? "" : Concat(getsid(0));
+  static const std::string asker = InvokersOfCommand().empty() ? "" : Concat(getsid(0));
   return asker;
 }
 
@@ -108,10 +108,10 @@ LastConversation::LastConversation(const OnlineSetup& setup) {
 // A process that has asked a question through a command of its own is a script.
 void LastConversation::FindPlaces() {
   places_ = {kLatestPlace};
-  for (const Seat& seat : SeatsOfCommand()) {
-    places_ = {Concat(kTerminalPlace, seat.id), kLatestPlace};
-    is_typed_ = seat.is_interactive;
-    is_in_background_ = seat.is_in_background;
+  for (const Invoker& invoker : InvokersOfCommand()) {
+    places_ = {Concat(kTerminalPlace, invoker.id), kLatestPlace};
+    is_typed_ = invoker.is_interactive;
+    is_in_background_ = invoker.is_in_background;
     if (up::Exists(StemOf(places_.front()) + kQuestionEnding)) return;
   }
 }

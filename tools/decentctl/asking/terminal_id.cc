@@ -122,17 +122,17 @@ bool IsStartedByGit() {
   return !std::ranges::all_of(GitProcessesAbove(FactsOfProcess("self")), RunsAlias);
 }
 
-std::vector<Seat> SeatsOfCommand() {
+std::vector<Invoker> InvokersOfCommand() {
   const ProcessFacts self = FactsOfProcess("self");
-  std::vector<Seat> seats;
+  std::vector<Invoker> invokers;
   for (const ProcessFacts& one : ProcessesUpToShell(TypedCommandOf(self))) {
     const bool is_interactive = IsInteractiveShell(one);
     const bool is_behind = one.terminal != "0" && one.group != one.foreground_group &&
                            self.group != self.foreground_group;
-    seats.push_back({IdOfTerminal(self, one), is_interactive, is_behind && !is_interactive});
-    if (seats.back().id.empty()) return {};
+    invokers.push_back({IdOfTerminal(self, one), is_interactive, is_behind && !is_interactive});
+    if (invokers.back().id.empty()) return {};
   }
-  return seats;
+  return invokers;
 }
 
 TerminalState StateOfTerminal(std::string_view id) {

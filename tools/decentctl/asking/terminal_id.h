@@ -9,7 +9,7 @@
 namespace decentd {
 
 // A process that can have started the command's conversation.
-struct Seat {
+struct Invoker {
   std::string id;                 // digits, letters and hyphens
   bool is_interactive = false;    // a shell into which a person types commands
   bool is_in_background = false;  // a person can type other commands beside it
@@ -17,7 +17,7 @@ struct Seat {
 // The last one is the command's shell. The others look like parts of the command, but they can be
 // a script: one that has replaced itself by the command, or that passes its last argument on.
 // Empty without a terminal.
-std::vector<Seat> SeatsOfCommand();
+std::vector<Invoker> InvokersOfCommand();
 
 // Whether this process descends from a built-in command of git, as the commands of a hook do. An
 // alias is a command that the user has typed.

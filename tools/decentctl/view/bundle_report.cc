@@ -9,12 +9,12 @@
 #include "node/core/second_pass.h"
 #include "node/proof/too_long.h"
 #include "node/proof/unneeded_judges.h"
-#include "node/questions/report/board_words.h"
 #include "node/questions/report/check_report.h"
 #include "node/questions/report/choice_report.h"
 #include "node/questions/report/decent_json.h"
 #include "node/questions/report/merge_report.h"
 #include "node/questions/report/review_report.h"
+#include "node/questions/report/scoreboard_words.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/quoted_text.h"
@@ -359,7 +359,7 @@ Json RoundAsJson(const RoundReport& report) {
   json["tool_calls"] = ProposedCallsJson(report.delivery.reply.tool_calls);
   json["ending"] = EndingName(report.delivery.ending);
   json["checks"] = ChecksAsJson(report.proof.checks);
-  json["board"] = BoardJson(BoardOf(report));
+  json["board"] = ScoreboardJson(ScoreboardOf(report));
   return json;
 }
 

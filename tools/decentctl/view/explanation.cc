@@ -14,16 +14,16 @@
 #include "node/proof/too_long.h"
 #include "node/proof/uncompared.h"
 #include "node/proof/veto_words.h"
-#include "node/questions/report/board.h"
 #include "node/questions/report/check_report.h"
 #include "node/questions/report/disagreement.h"
 #include "node/questions/report/review_report.h"
+#include "node/questions/report/scoreboard.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/answer_text.h"
-#include "tools/decentctl/view/board_view.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
 #include "tools/decentctl/view/quoted_text.h"
+#include "tools/decentctl/view/scoreboard_view.h"
 
 namespace decentd {
 namespace {
@@ -289,7 +289,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
     return "\n" +
            DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
   }
-  const std::optional<Board> board = BoardOf(report);
+  const std::optional<Scoreboard> board = ScoreboardOf(report);
   const char* unit = RanksByOtherScore(report) ? " points in the criteria" : " points";
   std::string text;
   for (const ReportedAnswer* one : report.ranking) {
@@ -313,9 +313,9 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
 }
 
 std::string DescribeDecision(const RoundReport& report, const Screen& screen) {
-  const std::optional<Board> board = BoardOf(report);
+  const std::optional<Scoreboard> board = ScoreboardOf(report);
   if (!board) return "";
-  return Concat(DescribeBoard(*board, MemberNames(report), screen), "\n",
+  return Concat(DescribeScoreboard(*board, MemberNames(report), screen), "\n",
                 DescribeConfidence(report, screen));
 }
 

@@ -10,8 +10,8 @@
 #include "node/base/text/text.h"
 #include "node/core/aggregate/support.h"
 #include "node/proof/facts.h"
-#include "node/questions/report/board.h"
 #include "node/questions/report/check_report.h"
+#include "node/questions/report/scoreboard.h"
 #include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
@@ -41,7 +41,7 @@ JudgesFindings FindingsOfJudges(const RoundReport& report) {
     found.results.assign(check->other_results.begin(), check->other_results.end());
   } else if (const std::optional<AnswerSummary> summary = SummaryOfAnswer(report)) {
     found.objections = report.confidence.objections;
-    if (const auto board = BoardOf(report)) found.accepting = board->other_judges.size();
+    if (const auto board = ScoreboardOf(report)) found.accepting = board->other_judges.size();
     if (summary->remark) found.remarks = {*summary->remark};
     if (found.objections.empty() && found.remarks.empty() && VetoOf(report.proof) != Veto::kNone) {
       found.remarks = ScoresOfAnswer(report.proof, WinnerIn(*report.proof.aggregate));

@@ -1,4 +1,4 @@
-#include "tools/decentctl/view/board_view.h"
+#include "tools/decentctl/view/scoreboard_view.h"
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "node/base/text/text.h"
-#include "node/questions/report/board_words.h"
+#include "node/questions/report/scoreboard_words.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -89,49 +89,51 @@ std::string Continued(const Grid& grid, size_t indent, const Screen& screen) {
 
 std::string Tenths(double points) { return absl::StrFormat("%.1f", points); }
 
-std::string Counted(const Board::Cell& cell, double points) {
-  return cell.left_out == Board::LeftOut::kNo ? Tenths(points) : Concat("(", Tenths(points), ")");
+std::string Counted(const Scoreboard::Cell& cell, double points) {
+  return cell.left_out == Scoreboard::LeftOut::kNo ? Tenths(points)
+                                                   : Concat("(", Tenths(points), ")");
 }
 
-std::string ScoreOrCause(const Board::Cell& cell) {
+std::string ScoreOrCause(const Scoreboard::Cell& cell) {
   if (cell.too_long) return "too long";
   return Concat(cell.unread ? "? " : "", Counted(cell, cell.score));
 }
 
-Cells EachScoreOf(const Board::Row& row) {
+Cells EachScoreOf(const Scoreboard::Row& row) {
   Cells cells;
-  for (const std::optional<Board::Cell>& cell : row.cells) {
+  for (const std::optional<Scoreboard::Cell>& cell : row.cells) {
     cells.push_back(cell ? Concat(cell->objects ? "! " : "", ScoreOrCause(*cell)) : "-");
   }
   return cells;
 }
 
 // Of the counted scores, or else of all.
-Cells RangeOf(const Board::Row& row) {
-  std::vector<Board::Cell> cells;
+Cells RangeOf(const Scoreboard::Row& row) {
+  std::vector<Scoreboard::Cell> cells;
   const bool counts = !row.CountedScores().empty();
   bool objects = false;
-  for (const std::optional<Board::Cell>& cell : row.cells) {
+  for (const std::optional<Scoreboard::Cell>& cell : row.cells) {
     objects |= cell && cell->objects;
-    if (cell && (!counts || cell->left_out == Board::LeftOut::kNo)) cells.push_back(*cell);
+    if (cell && (!counts || cell->left_out == Scoreboard::LeftOut::kNo)) cells.push_back(*cell);
   }
-  const auto [lowest, highest] = std::ranges::minmax(cells, {}, &Board::Cell::score);
+  const auto [lowest, highest] = std::ranges::minmax(cells, {}, &Scoreboard::Cell::score);
   return {Concat(objects ? "! " : "", Counted(lowest, lowest.score)),
           Counted(highest, highest.score)};
 }
 
-bool IsUnanimous(const Board& board) { return board.rows.front().shared == board.rows.size(); }
+bool IsUnanimous(const Scoreboard& board) { return board.rows.front().shared == board.rows.size(); }
 
-Grid GridOf(const Board& board, const MemberNames& names, const Cells& titles,
-            Cells (*scores_of)(const Board::Row&)) {
+Grid GridOf(const Scoreboard& board, const MemberNames& names, const Cells& titles,
+            Cells (*scores_of)(const Scoreboard::Row&)) {
   const bool has_results =
-      !IsUnanimous(board) &&
-      std::ranges::any_of(board.rows, [](const Board::Row& row) { return row.shared.has_value(); });
+      !IsUnanimous(board) && std::ranges::any_of(board.rows, [](const Scoreboard::Row& row) {
+        return row.shared.has_value();
+      });
   Grid grid{{"answer of"}};
   grid.titles.insert(grid.titles.end(), titles.begin(), titles.end());
   if (!board.column.empty()) grid.titles.push_back(board.column);
   if (has_results) grid.titles.emplace_back("result");
-  for (const Board::Row& row : board.rows) {
+  for (const Scoreboard::Row& row : board.rows) {
     Cells cells = scores_of(row);
     cells.insert(cells.begin(), names(row.name));
     if (row.score) cells.push_back(Tenths(*row.score));
@@ -141,27 +143,27 @@ Grid GridOf(const Board& board, const MemberNames& names, const Cells& titles,
   return grid;
 }
 
-std::string Table(const Board& board, const std::string& caption, const MemberNames& names,
+std::string Table(const Scoreboard& board, const std::string& caption, const MemberNames& names,
                   const Screen& screen) {
   Cells judges;
-  for (const Board::Judge& judge : board.judges) {
+  for (const Scoreboard::Judge& judge : board.judges) {
     judges.push_back(Concat(names(judge.name), judge.far ? "*" : "", judge.ranks_only ? "~" : ""));
   }
   if (const auto text = Fitting(GridOf(board, names, judges, EachScoreOf), 2, screen)) {
     return screen.Entry("", caption + ":") + *text;
   }
   const auto scored =
-      static_cast<size_t>(std::ranges::count_if(board.judges, &Board::Judge::scored));
+      static_cast<size_t>(std::ranges::count_if(board.judges, &Scoreboard::Judge::scored));
   return screen.Entry("", Concat(caption, ", as a range of ", FormatCount(scored, "judge"), ":")) +
          Continued(GridOf(board, names, {"lowest", "highest"}, RangeOf), 2, screen);
 }
 
 // A member's words stand last in their entry, so that they imitate no mark.
-std::string Results(const Board& board, const MemberNames& names, const Screen& screen) {
+std::string Results(const Scoreboard& board, const MemberNames& names, const Screen& screen) {
   std::string text;
   std::set<std::string> listed;
   std::vector<std::string> rejected;
-  for (const Board::Row& row : board.rows) {
+  for (const Scoreboard::Row& row : board.rows) {
     if (row.rejected) rejected.push_back(row.name);
     if (!row.shared || !listed.insert(row.group).second) continue;
     std::vector<std::string> parts;
@@ -186,8 +188,9 @@ std::string Results(const Board& board, const MemberNames& names, const Screen& 
 }  // namespace
 }  // namespace board_view
 
-std::string DescribeBoard(const Board& board, const MemberNames& names, const Screen& screen) {
-  const BoardWords words = BoardInWords(board, names);
+std::string DescribeScoreboard(const Scoreboard& board, const MemberNames& names,
+                               const Screen& screen) {
+  const ScoreboardWords words = ScoreboardInWords(board, names);
   std::string text =
       board_view::Results(board, names, screen) + screen.Entry("Winner     ", words.sentence);
   for (const std::string& note : words.notes) text += screen.Entry("           ", note);
@@ -200,11 +203,11 @@ std::string DescribeBoard(const Board& board, const MemberNames& names, const Sc
   return text;
 }
 
-std::string DescribeCriteria(const Board& board, const std::string& author,
+std::string DescribeCriteria(const Scoreboard& board, const std::string& author,
                              const MemberNames& names, const Screen& screen) {
   using board_view::Cells;
   if (board.rule == Rule::kMembersFirst) return "";
-  const Board::Row& row = *std::ranges::find(board.rows, author, &Board::Row::name);
+  const Scoreboard::Row& row = *std::ranges::find(board.rows, author, &Scoreboard::Row::name);
   board_view::Grid grid{{""}};
   for (const std::string& criterion : board.criteria)
     grid.titles.push_back(PrintableLine(criterion));

@@ -1,4 +1,4 @@
-// The scoreboard of a round: what the rule has read, and the step that has decided (node/questions/report/board.cc).
+// The scoreboard of a round: what the rule has read, and the step that has decided (node/questions/report/scoreboard.cc).
 // Rounds are the BundleCheckers of verify.js, and answers are named by their position in the input.
 import { compare } from './bytes.js';
 import { keepsFirstWinner, scoresOf, uncomparedAnswers } from './confidence.js';

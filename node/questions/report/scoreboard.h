@@ -1,5 +1,5 @@
 // The scoreboard of a round: the scores that the rule has read, and the step that has decided.
-// tools/dashboard/proof/board.js is its twin in the browser. Pure, thread-safe.
+// tools/dashboard/proof/scoreboard.js is its twin in the browser. Pure, thread-safe.
 //
 // Scores are points, rounded down to tenths, so that 14.96 does not read as 15.
 #pragma once
@@ -16,7 +16,7 @@
 
 namespace decentd {
 
-struct Board {
+struct Scoreboard {
   struct Judge {
     std::string name;
     bool scored = false;
@@ -93,7 +93,7 @@ struct Board {
 
 // No value unless judges have ranked the answers of several members, and the client receives the
 // winner.
-std::optional<Board> BoardOf(const RoundReport& report);
+std::optional<Scoreboard> ScoreboardOf(const RoundReport& report);
 
 // A built-in criterion, named so that high means good. A custom one keeps its name.
 std::string CriterionInWords(const std::string& name);

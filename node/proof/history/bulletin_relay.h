@@ -37,7 +37,8 @@ struct Bulletin {
   bool Replaces(const Bulletin& other) const;
 };
 
-class Gossip {
+// Keeps the newest bulletin of each member, and sends it to the peers that lack it.
+class BulletinRelay {
  public:
   // Returns false if the bulletin was not queued.
   using Send = std::function<bool(NodeIndex peer, const std::string& bytes)>;

@@ -1,4 +1,4 @@
-#include "node/proof/history/gossip.h"
+#include "node/proof/history/bulletin_relay.h"
 
 #include <algorithm>
 #include <tuple>
@@ -72,7 +72,7 @@ bool Bulletin::Replaces(const Bulletin& other) const {
   return std::tie(sequence, bytes) > std::tie(other.sequence, other.bytes);
 }
 
-bool Gossip::Offer(Bulletin bulletin) {
+bool BulletinRelay::Offer(Bulletin bulletin) {
   Kept& kept = kept_[bulletin.author];
   if (!bulletin.Replaces(kept.bulletin)) return false;
   kept.delivered = {};
@@ -81,12 +81,12 @@ bool Gossip::Offer(Bulletin bulletin) {
   return true;
 }
 
-void Gossip::OnLink(NodeIndex peer) {
+void BulletinRelay::OnLink(NodeIndex peer) {
   for (auto& [author, kept] : kept_) kept.delivered.Remove(peer);
 }
 
-void Gossip::Publish(const Bulletin& own, const Roster& roster, const Signer& self,
-                     int64_t unix_ms) {
+void BulletinRelay::Publish(const Bulletin& own, const Roster& roster, const Signer& self,
+                            int64_t unix_ms) {
   const std::optional<NodeIndex> index = roster.FindKey(self.public_key());
   if (!index) return;
   const Bulletin& last = kept_[*index].bulletin;
@@ -102,8 +102,8 @@ void Gossip::Publish(const Bulletin& own, const Roster& roster, const Signer& se
   if (next) Offer(*std::move(next));
 }
 
-void Gossip::DelayForwarding(NodeIndex self, const NodeSet& linked, int64_t monotonic_ms,
-                             int64_t wait_ms) {
+void BulletinRelay::DelayForwarding(NodeIndex self, const NodeSet& linked, int64_t monotonic_ms,
+                                    int64_t wait_ms) {
   for (auto& [author, kept] : kept_) {
     if (author == self || (kept.bulletin.linked | kept.delivered).ContainsAll(linked)) {
       kept.lacked_since_ms.reset();
@@ -115,7 +115,8 @@ void Gossip::DelayForwarding(NodeIndex self, const NodeSet& linked, int64_t mono
 }
 
 // A bulletin has n notes. If all nodes forwarded all bulletins, a change would cost n^4.
-void Gossip::Flush(NodeIndex self, const NodeSet& linked, int64_t monotonic_ms, const Send& send) {
+void BulletinRelay::Flush(NodeIndex self, const NodeSet& linked, int64_t monotonic_ms,
+                          const Send& send) {
   for (auto& entry : kept_) {
     Kept& kept = entry.second;
     if (monotonic_ms < kept.held_until_ms) continue;

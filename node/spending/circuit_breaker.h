@@ -1,5 +1,6 @@
-// Bounds the money that one model's requests hold without a report. A silent server would otherwise
-// cost each question its highest price, until the budget is gone. Pure.
+// A circuit breaker, which bounds the money that one model's requests hold without a report. A
+// silent server would otherwise cost each question its highest price, until the budget is gone.
+// Pure.
 //
 // A model that thinks is silent too, so a tiny request, the probe, tells the two apart:
 //
@@ -17,7 +18,7 @@
 
 namespace decentd::spending {
 
-class Silence {
+class CircuitBreaker {
  public:
   enum class Step : uint8_t {
     kSend,

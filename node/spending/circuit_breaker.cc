@@ -1,4 +1,4 @@
-#include "node/spending/silence.h"
+#include "node/spending/circuit_breaker.h"
 
 #include <algorithm>
 
@@ -13,17 +13,17 @@ constexpr int64_t kProbeWaitMs = 5'000;
 }  // namespace
 
 // If the clock was set back, the pause must not grow.
-bool Silence::Series::IsDue(int64_t now_ms) const {
+bool CircuitBreaker::Series::IsDue(int64_t now_ms) const {
   if (!first_ms || now_ms < last_ms) return true;
   return now_ms - last_ms >= std::clamp(last_ms - *first_ms, min_pause_ms, max_pause_ms);
 }
 
-void Silence::Series::Add(int64_t now_ms) {
+void CircuitBreaker::Series::Add(int64_t now_ms) {
   first_ms = first_ms.value_or(now_ms);
   last_ms = now_ms;
 }
 
-Silence::Step Silence::Next(const Allowance& allowance, int64_t now_ms) const {
+CircuitBreaker::Step CircuitBreaker::Next(const Allowance& allowance, int64_t now_ms) const {
   if (allowance.ReachesPart(untested_, kPartsBeforeProbe)) {
     if (probes_.IsDue(now_ms)) return Step::kProbe;
     return now_ms - probes_.last_ms < kProbeWaitMs ? Step::kAwaitProbe : Step::kNoReply;
@@ -34,7 +34,7 @@ Silence::Step Silence::Next(const Allowance& allowance, int64_t now_ms) const {
   return only_lost && trials_.IsDue(now_ms) ? Step::kTrial : Step::kTooMuchHeld;
 }
 
-void Silence::OnSent(Step step, int64_t now_ms) {
+void CircuitBreaker::OnSent(Step step, int64_t now_ms) {
   if (step == Step::kProbe) {
     probes_.min_pause_ms = kProbePauseMs;
     probes_.Add(now_ms);
@@ -42,30 +42,30 @@ void Silence::OnSent(Step step, int64_t now_ms) {
   if (step == Step::kTrial) trials_.Add(now_ms);
 }
 
-void Silence::OnLate(const Amount& amount) {
+void CircuitBreaker::OnLate(const Amount& amount) {
   late_ += amount;
   untested_ += amount;
 }
 
-void Silence::OnLateEnd(const Amount& amount, bool is_lost) {
+void CircuitBreaker::OnLateEnd(const Amount& amount, bool is_lost) {
   late_ -= amount;
   Require(late_.calls > 0 || late_ == Amount(), "only a late request ends as one");
   if (is_lost) lost_ += amount;
 }
 
-void Silence::OnBroken(const Amount& amount) {
+void CircuitBreaker::OnBroken(const Amount& amount) {
   lost_ += amount;
   untested_ += amount;
 }
 
-void Silence::OnProbeReply() {
+void CircuitBreaker::OnProbeReply() {
   untested_ = {};
   probes_.first_ms.reset();
 }
 
-void Silence::OnProbeLost() { probes_.min_pause_ms = kPauseAfterLostProbeMs; }
+void CircuitBreaker::OnProbeLost() { probes_.min_pause_ms = kPauseAfterLostProbeMs; }
 
-void Silence::OnReply() {
+void CircuitBreaker::OnReply() {
   OnProbeReply();
   lost_ = {};
   trials_.first_ms.reset();

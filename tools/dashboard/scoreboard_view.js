@@ -1,4 +1,4 @@
-// The scoreboard of a round (proof/board.js): a row for each answer, and a column for each judge. The explicit
+// The scoreboard of a round (proof/scoreboard.js): a row for each answer, and a column for each judge. The explicit
 // roles keep it a table for screen readers where a narrow box draws each row in two lines.
 
 import { boxedText } from './answers.js';
@@ -7,7 +7,7 @@ import { append, fill, h, words } from './dom.js';
 import { plural } from './format.js';
 import { icon } from './icons.js';
 import { namesInProof } from './names.js';
-import { boardInWords, unitOf } from './proof/board_words.js';
+import { boardInWords, unitOf } from './proof/scoreboard_words.js';
 import { reasonsFor } from './reasons.js';
 import { judgesOf } from './report.js';
 

@@ -1,4 +1,4 @@
-// The words of a scoreboard (node/questions/report/board_words.cc). They need no proof. `board`: see board.js.
+// The words of a scoreboard (node/questions/report/scoreboard_words.cc). They need no proof. `board`: see scoreboard.js.
 
 const MAX_NAMED_JUDGES = 3;
 const LEFT_OUT = {

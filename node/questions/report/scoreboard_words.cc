@@ -1,4 +1,4 @@
-#include "node/questions/report/board_words.h"
+#include "node/questions/report/scoreboard_words.h"
 
 #include <algorithm>
 #include <array>
@@ -10,11 +10,12 @@ namespace decentd {
 namespace board_words {
 namespace {
 
-using enum Board::Step::Kind;
+using enum Scoreboard::Step::Kind;
 
 constexpr size_t kMaxNamedJudges = 3;
 
-std::string CauseOf(const Board& board, const Board::Step& step, const std::string& rival) {
+std::string CauseOf(const Scoreboard& board, const Scoreboard::Step& step,
+                    const std::string& rival) {
   const std::string share = Concat(step.count, " of ", step.of);
   const bool names_criteria = board.rule == Rule::kGeometricMedian && board.criteria.size() > 1;
   switch (step.kind) {
@@ -49,10 +50,10 @@ std::string CauseOf(const Board& board, const Board::Step& step, const std::stri
   }
 }
 
-std::string SentenceOf(const Board& board, const MemberLabel& label) {
+std::string SentenceOf(const Scoreboard& board, const MemberLabel& label) {
   const std::string start = label(board.rows.front().name) + " wins, because ";
   if (board.steps.empty()) return start + "it gave the only answer.";
-  const auto cause = [&](const Board::Step& step) {
+  const auto cause = [&](const Scoreboard::Step& step) {
     return CauseOf(board, step, label(step.rival)) + ".";
   };
   std::string text = start + cause(board.steps.front());
@@ -61,7 +62,7 @@ std::string SentenceOf(const Board& board, const MemberLabel& label) {
   return text;
 }
 
-const char* WhyScoresMislead(Rule rule, Board::Step::Kind kind) {
+const char* WhyScoresMislead(Rule rule, Scoreboard::Step::Kind kind) {
   switch (kind) {
     case kScore:
       return rule == Rule::kGeometricMedian ? "the rule takes the geometric median of the single "
@@ -81,7 +82,7 @@ const char* WhyScoresMislead(Rule rule, Board::Step::Kind kind) {
   }
 }
 
-std::string NoteOf(Rule rule, const Board::Step& doubt, const std::string& rival) {
+std::string NoteOf(Rule rule, const Scoreboard::Step& doubt, const std::string& rival) {
   if (doubt.kind == kUnread) {
     return Concat(doubt.count == doubt.of ? "The" : Concat(doubt.count, " of ", doubt.of),
                   " judges did not read the answer of ", rival,
@@ -97,13 +98,13 @@ std::string NoteOf(Rule rule, const Board::Step& doubt, const std::string& rival
                 WhyScoresMislead(rule, doubt.kind), ".");
 }
 
-std::vector<BoardWords::Legend> LegendOf(const Board& board, const MemberLabel& label) {
-  std::vector<BoardWords::Legend> legend;
+std::vector<ScoreboardWords::Legend> LegendOf(const Scoreboard& board, const MemberLabel& label) {
+  std::vector<ScoreboardWords::Legend> legend;
   const auto judges_with = [&](const auto& has) {
     std::vector<std::string> names;
     for (size_t i = 0; i < board.judges.size(); ++i) {
-      const auto holds = [&](const Board::Row& row) {
-        return has(board.judges[i], row.cells[i].value_or(Board::Cell()));
+      const auto holds = [&](const Scoreboard::Row& row) {
+        return has(board.judges[i], row.cells[i].value_or(Scoreboard::Cell()));
       };
       if (std::ranges::any_of(board.rows, holds)) names.push_back(label(board.judges[i].name));
     }
@@ -120,8 +121,8 @@ std::vector<BoardWords::Legend> LegendOf(const Board& board, const MemberLabel& 
   add("?", "declined the answer, or read only a part",
       [](auto&, const auto& cell) { return cell.unread && !cell.too_long; });
   add("-", "no scores from", [](auto& judge, const auto&) { return !judge.scored; });
-  using enum Board::LeftOut;
-  constexpr std::pair<Board::LeftOut, const char*> kCauses[] = {
+  using enum Scoreboard::LeftOut;
+  constexpr std::pair<Scoreboard::LeftOut, const char*> kCauses[] = {
       {kRelated, "the judge is the author of a compared answer, or is related to it"},
       {kCopy, "the scores of an equal answer stand for this one"},
       {kOtherJudge, "the rule takes the scores of one judge"}};
@@ -132,7 +133,7 @@ std::vector<BoardWords::Legend> LegendOf(const Board& board, const MemberLabel& 
   return legend;
 }
 
-std::string OthersOf(const Board& board, const MemberLabel& label) {
+std::string OthersOf(const Scoreboard& board, const MemberLabel& label) {
   const std::vector<JudgeRemark>& others = board.other_judges;
   if (others.empty()) return "";
   const char* unit = board.rule == Rule::kMembersFirst ? " of 20" : " of 20 overall";
@@ -155,7 +156,7 @@ Json ArrayOf(const std::vector<Item>& items, const Convert& convert) {
   return json;
 }
 
-Json CellJson(const std::optional<Board::Cell>& cell) {
+Json CellJson(const std::optional<Scoreboard::Cell>& cell) {
   constexpr std::array kCauses{"", "related", "copy", "other_judge"};  // in the order of LeftOut
   if (!cell) return {};
   return {{"score", cell->score},
@@ -166,7 +167,7 @@ Json CellJson(const std::optional<Board::Cell>& cell) {
           {"too_long", cell->too_long}};
 }
 
-Json RowJson(const Board::Row& row) {
+Json RowJson(const Scoreboard::Row& row) {
   return {{"agent", row.name},
           {"score", OrNull(row.score)},
           {"group", OrNull(row.group)},
@@ -178,7 +179,7 @@ Json RowJson(const Board::Row& row) {
           {"cells", ArrayOf(row.cells, CellJson)}};
 }
 
-Json StepJson(const Board::Step& step) {
+Json StepJson(const Scoreboard::Step& step) {
   // In the order of Kind.
   constexpr std::array kKinds{"score",      "members", "no_call",    "outvoted",   "invalid",
                               "unapproved", "duel",    "most_duels", "worst_duel", "support",
@@ -190,7 +191,7 @@ Json StepJson(const Board::Step& step) {
           {"of", step.of}};
 }
 
-Json JudgeJson(const Board::Judge& judge) {
+Json JudgeJson(const Scoreboard::Judge& judge) {
   return {{"agent", judge.name},
           {"scored", judge.scored},
           {"far", judge.far},
@@ -200,26 +201,27 @@ Json JudgeJson(const Board::Judge& judge) {
 }  // namespace
 }  // namespace board_words
 
-BoardWords BoardInWords(const Board& board, const MemberLabel& label) {
+ScoreboardWords ScoreboardInWords(const Scoreboard& board, const MemberLabel& label) {
   const char* cell = board.rule == Rule::kMembersFirst ? "overall score" : "mean of the criteria";
-  BoardWords words{.caption = Concat("Each judge's ", cell, ", from 0 to 20"),
-                   .sentence = board_words::SentenceOf(board, label),
-                   .legend = board_words::LegendOf(board, label),
-                   .others = board_words::OthersOf(board, label)};
-  for (const Board::Step& doubt : board.doubts) {
+  ScoreboardWords words{.caption = Concat("Each judge's ", cell, ", from 0 to 20"),
+                        .sentence = board_words::SentenceOf(board, label),
+                        .legend = board_words::LegendOf(board, label),
+                        .others = board_words::OthersOf(board, label)};
+  for (const Scoreboard::Step& doubt : board.doubts) {
     words.notes.push_back(board_words::NoteOf(board.rule, doubt, label(doubt.rival)));
   }
   return words;
 }
 
-Json BoardJson(const std::optional<Board>& board) {
+Json ScoreboardJson(const std::optional<Scoreboard>& board) {
   using board_words::ArrayOf, board_words::StepJson;
   if (!board) return {};
-  const BoardWords words = BoardInWords(*board, [](const std::string& name) { return name; });
+  const ScoreboardWords words =
+      ScoreboardInWords(*board, [](const std::string& name) { return name; });
   const auto score = [](const JudgeRemark& one) {
     return Json{{"agent", one.judge}, {"score", one.points}};
   };
-  const auto line = [](const BoardWords::Legend& one) {
+  const auto line = [](const ScoreboardWords::Legend& one) {
     return Json{{"mark", one.mark}, {"text", one.text}};
   };
   return {{"rule", RuleName(board->rule)},

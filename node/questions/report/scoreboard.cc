@@ -1,4 +1,4 @@
-#include "node/questions/report/board.h"
+#include "node/questions/report/scoreboard.h"
 
 #include <algorithm>
 #include <array>
@@ -20,7 +20,7 @@ namespace decentd {
 namespace board {
 namespace {
 
-using Kind = Board::Step::Kind;
+using Kind = Scoreboard::Step::Kind;
 
 // Empty for the rules with duels.
 std::string ColumnOf(Rule rule) {
@@ -73,12 +73,12 @@ class Contest {
         results_(ResultsOf(report_)) {}
 
   // Against the other results, and then within the winner's.
-  std::vector<Board::Step> Steps() const {
+  std::vector<Scoreboard::Step> Steps() const {
     std::array<std::vector<size_t>, 2> sides;
     for (const size_t rival : ranking()) {
       if (rival != winner_) sides[has_duels() && HasWinnersResult(rival)].push_back(rival);
     }
-    std::vector<Board::Step> steps;
+    std::vector<Scoreboard::Step> steps;
     for (const std::vector<size_t>& side : sides) {
       if (!side.empty()) steps.push_back(StepAgainst(side));
     }
@@ -88,19 +88,19 @@ class Contest {
   }
 
   // Without the marks of objections. REQUIRES: `board` has its judges and steps.
-  std::vector<Board::Row> Rows(const Board& board,
-                               const std::vector<JudgeRemark>& objections) const {
+  std::vector<Scoreboard::Row> Rows(const Scoreboard& board,
+                                    const std::vector<JudgeRemark>& objections) const {
     std::vector<size_t> order = ranking();
     if (has_duels())
       std::ranges::stable_sort(order, {}, [&](size_t one) { return &ResultOf(one); });
     const std::vector<const HeldResult*> compared = ComparedResults();
     const std::vector<OtherResult> labels = LabelsOf(compared, objections);
     const std::optional<size_t> duel = RivalInDecidingDuel(board.steps);
-    std::vector<Board::Row> rows;
+    std::vector<Scoreboard::Row> rows;
     for (const size_t answer : order) {
-      Board::Row row{.name = report_.answers[answer].name,
-                     .rejected = AcceptanceByReaders(proof(), answer) == Acceptance::kRejected,
-                     .medians = MediansOf(answer)};
+      Scoreboard::Row row{.name = report_.answers[answer].name,
+                          .rejected = AcceptanceByReaders(proof(), answer) == Acceptance::kRejected,
+                          .medians = MediansOf(answer)};
       if (!has_duels())
         row.score = InTenths(static_cast<double>(*report_.answers[answer].score) / 1e3);
       if (const auto held = std::ranges::find(compared, &ResultOf(answer));
@@ -112,7 +112,7 @@ class Contest {
         row.noted_by = labels[place].noted_by;
       }
       size_t sheet = 0;
-      for (const Board::Judge& judge : board.judges) {
+      for (const Scoreboard::Judge& judge : board.judges) {
         row.cells.emplace_back();
         if (judge.scored) row.cells.back() = CellOf(sheet++, answer, duel);
       }
@@ -123,15 +123,15 @@ class Contest {
 
   // The first row whose cells look better than the winner's, a result with more members, and the
   // rivals that the judges have not read.
-  std::vector<Board::Step> Doubts(const std::vector<Board::Row>& rows) const {
-    const auto median = [](const Board::Row& row) {
+  std::vector<Scoreboard::Step> Doubts(const std::vector<Scoreboard::Row>& rows) const {
+    const auto median = [](const Scoreboard::Row& row) {
       std::vector<int64_t> tenths;
       for (const double score : row.CountedScores()) tenths.push_back(std::llround(10 * score));
       return tenths.empty() ? -1 : aggregate::DoubledMedian(tenths);
     };
-    std::vector<Board::Step> doubts;
+    std::vector<Scoreboard::Step> doubts;
     const auto higher = std::ranges::find_if(
-        rows, [&](const Board::Row& row) { return median(row) > median(rows.front()); });
+        rows, [&](const Scoreboard::Row& row) { return median(row) > median(rows.front()); });
     if (higher != rows.end() && KindAgainst(PositionOf(higher->name)) != Kind::kUnread)
       doubts.push_back({KindAgainst(PositionOf(higher->name)), higher->name});
     const auto larger = std::ranges::find_if(results_, [&](const HeldResult& one) {
@@ -203,14 +203,14 @@ class Contest {
   }
 
   // Against the closest of these rivals, which are in the order of their ranks.
-  Board::Step StepAgainst(const std::vector<size_t>& rivals) const {
+  Scoreboard::Step StepAgainst(const std::vector<size_t>& rivals) const {
     const auto count = [](const auto& all, const auto& holds) {
       return static_cast<size_t>(std::ranges::count_if(all, holds));
     };
     const auto tied =
         std::ranges::find_if(rivals, [&](size_t one) { return IsTieBreak(KindAgainst(one)); });
     const size_t rival = tied == rivals.end() ? rivals.front() : *tied;
-    Board::Step step{KindAgainst(rival), report_.answers[rival].name, HasWinnersResult(rival)};
+    Scoreboard::Step step{KindAgainst(rival), report_.answers[rival].name, HasWinnersResult(rival)};
     if (step.kind == Kind::kScore) {
       step.count = count(rivals, [&](size_t one) { return KindAgainst(one) == Kind::kInvalid; });
     } else if (step.kind == Kind::kDuel) {
@@ -234,12 +234,12 @@ class Contest {
     return {Kind::kNoCall, step.rival, false, count(ranking(), is_text), asked};
   }
 
-  Board::Step AgainstUnread(size_t rival) const {
+  Scoreboard::Step AgainstUnread(size_t rival) const {
     return {Kind::kUnread, report_.answers[rival].name, HasWinnersResult(rival),
             JudgesSkipping(proof(), rival).size(), table_.judges()};
   }
 
-  Board::Step AgainstLargerResult(const HeldResult& larger) const {
+  Scoreboard::Step AgainstLargerResult(const HeldResult& larger) const {
     size_t faults = 0;
     for (size_t judge = 0; judge < table_.judges(); ++judge) {
       faults += aggregate::FindsFault(table_, judge, Chosen(larger.position), winner_);
@@ -252,8 +252,8 @@ class Contest {
   }
 
   // Copies have no duel.
-  std::optional<size_t> RivalInDecidingDuel(const std::vector<Board::Step>& steps) const {
-    for (const Board::Step& step : steps) {
+  std::optional<size_t> RivalInDecidingDuel(const std::vector<Scoreboard::Step>& steps) const {
+    for (const Scoreboard::Step& step : steps) {
       const size_t rival = PositionOf(step.rival);
       if ((step.kind == Kind::kDuel || step.kind == Kind::kLot) && Chosen(rival) != winner_)
         return rival;
@@ -290,8 +290,8 @@ class Contest {
     return labels;
   }
 
-  Board::LeftOut LeftOutOf(size_t judge, size_t answer, std::optional<size_t> duel) const {
-    using enum Board::LeftOut;
+  Scoreboard::LeftOut LeftOutOf(size_t judge, size_t answer, std::optional<size_t> duel) const {
+    using enum Scoreboard::LeftOut;
     if (Chosen(answer) != answer) return kCopy;
     if (rule_ == Rule::kKrum) {
       const bool is_chosen = std::ranges::all_of(ranking(), [&](size_t one) {
@@ -306,12 +306,12 @@ class Contest {
                                                                                     : kRelated;
   }
 
-  Board::Cell CellOf(size_t judge, size_t answer, std::optional<size_t> duel) const {
+  Scoreboard::Cell CellOf(size_t judge, size_t answer, std::optional<size_t> duel) const {
     const SheetEntry& entry = report_.judges[judge].sheet->entries[answer];
     const auto total = static_cast<double>(table_.Total(judge, answer));
-    Board::Cell cell{.score = InTenths(total / static_cast<double>(table_.criteria())),
-                     .left_out = LeftOutOf(judge, answer, duel),
-                     .unread = entry.declined || entry.partial};
+    Scoreboard::Cell cell{.score = InTenths(total / static_cast<double>(table_.criteria())),
+                          .left_out = LeftOutOf(judge, answer, duel),
+                          .unread = entry.declined || entry.partial};
     cell.too_long = SkipsForLength(proof(), judge, answer);
     for (const auto milli : entry.scores) cell.criteria.push_back(InTenths(milli));
     return cell;
@@ -334,7 +334,7 @@ class Contest {
   const std::vector<HeldResult> results_;
 };
 
-void AddObjections(const RoundReport& report, Board& board) {
+void AddObjections(const RoundReport& report, Scoreboard& board) {
   const auto objects = [&](const std::string& judge) {
     return std::ranges::count(report.confidence.objections, judge, &JudgeRemark::judge) > 0;
   };
@@ -360,7 +360,7 @@ std::string CriterionInWords(const std::string& name) {
   return words.contains(name) ? words.at(name) : name;
 }
 
-std::vector<double> Board::Row::CountedScores() const {
+std::vector<double> Scoreboard::Row::CountedScores() const {
   std::vector<double> scores;
   for (const std::optional<Cell>& cell : cells) {
     if (cell && cell->left_out == LeftOut::kNo) scores.push_back(cell->score);
@@ -380,16 +380,16 @@ std::vector<double> MedianOfCriteria(const aggregate::ScoreTable& table, size_t 
   return median;
 }
 
-std::optional<Board> BoardOf(const RoundReport& report) {
+std::optional<Scoreboard> ScoreboardOf(const RoundReport& report) {
   const CheckedBundle& proof = report.proof;
   const std::vector<ReportedPart>& workers = report.of(Phase::kAnswer).parts;
   if (!report.judged() || workers.size() == 1 || KeepsFirstWinner(proof.reply) ||
       !SummaryOfAnswer(report)) {
     return std::nullopt;
   }
-  Board made{.rule = proof.verdict.rule,
-             .column = board::ColumnOf(proof.verdict.rule),
-             .asked = workers.size()};
+  Scoreboard made{.rule = proof.verdict.rule,
+                  .column = board::ColumnOf(proof.verdict.rule),
+                  .asked = workers.size()};
   for (const std::string& name : proof.roster.parameters().criteria) {
     made.criteria.push_back(CriterionInWords(name));
   }
@@ -407,7 +407,7 @@ std::optional<Board> BoardOf(const RoundReport& report) {
   made.rows = contest.Rows(made, report.confidence.objections);
   made.doubts = contest.Doubts(made.rows);
   made.open_criteria = made.rule == Rule::kGeometricMedian && !made.doubts.empty() &&
-                       made.doubts.front().kind == Board::Step::Kind::kScore;
+                       made.doubts.front().kind == Scoreboard::Step::Kind::kScore;
   board::AddObjections(report, made);
   return made;
 }

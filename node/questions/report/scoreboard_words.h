@@ -1,17 +1,17 @@
-// The words of a scoreboard, and its JSON. tools/dashboard/proof/board_words.js has the same words.
-// They contain no text of a member, apart from the labels. Pure, thread-safe.
+// The words of a scoreboard, and its JSON. tools/dashboard/proof/scoreboard_words.js has the same
+// words. They contain no text of a member, apart from the labels. Pure, thread-safe.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "node/questions/report/board.h"
 #include "node/questions/report/json.h"
+#include "node/questions/report/scoreboard.h"
 
 namespace decentd {
 
-struct BoardWords {
+struct ScoreboardWords {
   // The meaning of a mark that the board uses.
   struct Legend {
     std::string mark, text;
@@ -24,9 +24,9 @@ struct BoardWords {
   std::string others{};  // the scores of the judges that do not object; can be empty
 };
 
-BoardWords BoardInWords(const Board& board, const MemberLabel& label);
+ScoreboardWords ScoreboardInWords(const Scoreboard& board, const MemberLabel& label);
 
 // The board and its words, with the members' names.
-Json BoardJson(const std::optional<Board>& board);
+Json ScoreboardJson(const std::optional<Scoreboard>& board);
 
 }  // namespace decentd
