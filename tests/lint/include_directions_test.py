@@ -103,6 +103,22 @@ class IncludeDirections(unittest.TestCase):
         self.assert_caught("tools/decentctl/tables/batch/a.cc", line("tables/evaluate"))
         self.assert_caught("tools/decentctl/review/a.cc", line("hook"))
 
+    def test_a_folder_does_not_cover_a_module_inside_it(self):
+        line = '#include "node/proof/history/log.h"'
+        self.assert_allowed("node/runtime/a.cc", line)
+        self.assert_caught("node/proof/a.cc", line)
+        self.assert_caught("node/api/a.cc", line)
+        self.assert_caught("node/daemon/metrics/a.cc", '#include "node/daemon/seat.h"')
+
+    def test_allowed_includes_must_not_form_a_circle(self):
+        files = {"tools/decentctl/base/a.cc": '#include "tools/decentctl/view/b.h"',
+                 "tools/decentctl/view/a.cc": '#include "tools/decentctl/base/b.h"'}
+        for path, line in files.items():
+            self.assert_allowed(path, line)
+        (problem,) = self.check(files)
+        for path in files:
+            self.assertIn(f"{path}:1", problem)
+
     def test_a_new_module_must_say_what_it_may_include(self):
         self.assert_caught("node/attic/a.cc", '#include "node/core/ids.h"')
 

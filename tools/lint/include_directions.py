@@ -4,12 +4,16 @@
     tools/lint/include_directions.py [ROOT]
 
 Reads each #include "..." of C++ files and each import of .proto files. The tables below define the
-rules. They must match docs/internals/ARCHITECTURE.md.
+rules. They must match docs/internals/ARCHITECTURE.md. Folders must not include each other in a
+circle, even if the tables allow each of the includes.
 """
 
+import graphlib
+import itertools
 import pathlib
 import re
 import sys
+from typing import NamedTuple
 
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "aggregate", "assurance", "bytes", "candidates", "check", "confidence", "council_size",
@@ -133,6 +137,11 @@ MUST_NOT_INCLUDE = {
 }
 MUST_NOT_INCLUDE["node/proof/history/"] = MUST_NOT_INCLUDE["node/core/"]
 
+# Their includes do not count for a circle. A reader of stored forms returns the types of its
+# caller, command_line.cc lists all commands, and the benchmarks share helpers with the tests.
+BESIDE_THE_LAYERS = ("node/stored/", "tools/decentctl/stored/", "tools/decentctl/command_line.cc",
+                     "tests/")
+
 # Each package of messages may only import this package.
 SHARED_PROTO = "decentd/types/"
 
@@ -140,6 +149,14 @@ CODE = (".h", ".cc")
 SKIPPED = {"build", "third_party", ".git", ".cache", "node_modules"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*(?:"([^"]+)"|<([^>]+)>)')
 IMPORT = re.compile(r'^\s*import\s+(?:public\s+|weak\s+)?"([^"]+)"')
+
+
+class Include(NamedTuple):
+    """A line of the file `path` that includes `header`."""
+
+    path: str
+    line: int
+    header: str
 
 
 def module_of(path):
@@ -198,8 +215,37 @@ def import_problem(path, target):
     return f"must not import {target} of another package; move shared messages to {SHARED_PROTO}"
 
 
+def folder_of(path: str) -> str | None:
+    """The module of a file. In a module with LAYERS, each direct subfolder counts separately."""
+    module = module_of(path)
+    if module not in LAYERS:
+        return module
+    subfolder, slash, _ = path.removeprefix(module).partition("/")
+    return module + subfolder + slash if slash else module
+
+
+def circle_problem(includes: list[Include]) -> str | None:
+    """Describes one circle of folders, if the includes form any."""
+    places: dict[str, dict[str, str]] = {}  # by the including and the included folder
+    for include in includes:
+        source, target = folder_of(include.path), folder_of(include.header)
+        if include.path.startswith(BESIDE_THE_LAYERS):
+            continue
+        if source and target and source != target:
+            places.setdefault(source, {}).setdefault(target, f"{include.path}:{include.line}")
+    try:
+        graphlib.TopologicalSorter(places).prepare()
+    except graphlib.CycleError as error:
+        circle = error.args[1][::-1]
+        first, *others = (places[source][target] for source, target in itertools.pairwise(circle))
+        return (f"{first}: forms the circle {' -> '.join(circle)} with {', '.join(others)}; move "
+                "the shared code to one of these folders")
+    return None
+
+
 def check(root):
     """Yields 'file:line: problem' for all files under root."""
+    allowed = []
     for file in sorted(root.rglob("*")):
         relative = file.relative_to(root)
         if SKIPPED.intersection(relative.parts[:-1]) or not file.is_file():
@@ -212,10 +258,14 @@ def check(root):
             if file.suffix in CODE and (match := INCLUDE.match(line)):
                 problem = include_problem(path, match[1], match[2],
                                           lambda name: (root / name).is_file())
+                if match[1] and not problem:
+                    allowed.append(Include(path, number, match[1]))
             elif file.suffix == ".proto" and (match := IMPORT.match(line)):
                 problem = import_problem(path, match[1])
             if problem:
                 yield f"{path}:{number}: {problem}"
+    if circle := circle_problem(allowed):
+        yield circle
 
 
 def main(arguments):
