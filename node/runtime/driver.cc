@@ -110,7 +110,8 @@ void Driver::Halt(std::string reason) {
 }
 
 void Driver::Run() {
-  pthread_setname_np(pthread_self(), "decentd-core");  // for top -H and debuggers
+  const bool is_twin = verifier_.roster().only_voter().has_value();
+  pthread_setname_np(pthread_self(), is_twin ? "decentd-twin" : "decentd-core");  // for top -H
   std::unique_lock lock(mutex_);
   while (!stopping_) {
     const auto now = SteadyClock::now();
