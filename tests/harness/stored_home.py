@@ -138,12 +138,18 @@ def extract(path, home, models):
     return json.loads((home.path / "places.json").read_text())[0]
 
 
+def settings_without_own_nodes(home):
+    """`up` adds `peers.own` to each stored council."""
+    own = re.compile(rb"  own:\n(    - .*\n)+")
+    return {path: own.sub(b"", text) for path, text in home.settings().items()}
+
+
 def start(home, *options, **variables):
     """Runs `up`, and returns its report. Only an upgrade of the roster may change any settings."""
     file = home.council / "nodes/roster.yaml"
-    before, version = home.settings(), version_in(file)
+    before, version = settings_without_own_nodes(home), version_in(file)
     council = home.json("up", *options, **variables)
-    after = home.settings()
+    after = settings_without_own_nodes(home)
     changed = {path.name for path in before if before[path] != after[path]}
     assert version_in(file) == 8
     assert after == before if version == 8 else changed == {"roster.yaml", "client.yaml"}, changed

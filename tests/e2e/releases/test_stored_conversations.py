@@ -203,9 +203,9 @@ class Roles(unittest.TestCase):
 
     def test_a_council_keeps_its_roles_its_rule_and_a_partial_cost(self):
         home, old = self.home, self.stored["ask"]
-        settings = home.settings()
+        settings = stored_home.settings_without_own_nodes(home)
         home.run("up", "--no-test")
-        self.assertEqual(home.settings(), settings)
+        self.assertEqual(stored_home.settings_without_own_nodes(home), settings)
         shown = home.json("rounds", "show", old["round_id"])
         for name in "answer", "rule", "cost_usd", "cost_known":
             self.assertEqual(shown[name], old[name], name)
