@@ -42,7 +42,7 @@ CONFINED = {
         "node/api/routes/round_replies.cc",
         "tools/decentctl/tables/session.cc",
     },
-    # A person's reply, or a choice for a known conversation.
+    # A person's reply, or a choice together with an id.
     r"(\.|->)Consent\(": {
         "node/api/client_format.cc",
         ASKING + "checking.cc",

@@ -14,8 +14,8 @@
 #include "CLI/CLI.hpp"
 #include "node/base/help/definitions.h"
 #include "node/base/text/text.h"
-#include "tools/decentctl/asking/conversation.h"
 #include "tools/decentctl/asking/id_file.h"
+#include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/exit_codes.h"
@@ -128,8 +128,8 @@ bool BeginsQuestion(const CLI::App& app, const std::vector<std::string_view>& wo
   };
   return command == "ask" ||
          (command == "review" && !IsStartedByGit() && !has("--dismiss") && !has("--undismiss") &&
-          !has("--set-members")) ||
-         (command == "check" && has("--answer-file")) || (command == "judge" && has("--id-file"));
+          !has("--set-members") && !has("--pre-push")) ||
+         (command == "check" && has("--answer-file"));
 }
 
 // The innermost command on the command line. Usage errors refer to its help.
@@ -181,21 +181,14 @@ ExitCode ParseAndRun(Context& context, int argc, char** argv, const char* versio
 
   const std::vector<std::string_view> words(argv + 1, argv + argc);
   ClearIdFile(words);
-  // A command that runs notes its question itself. After a usage error, its council is uncertain.
-  const auto note_rejected = [&] {
-    if (!BeginsQuestion(app, words)) return;
-    if (app.get_subcommands().empty()) return NoteUnreadQuestion();
-    NoteBegunQuestion(*NamedCommand(app), nullptr);
-  };
+  if (BeginsQuestion(app, words)) NoteQuestion();
   const std::vector<std::string> to_parse = WordsToParse(argc, argv);
   if (const auto misread = help::FindMisreadWord(app, to_parse)) {
-    note_rejected();
     return FailOfUsage(context, *misread->command, misread->error);
   }
   try {
     app.parse(std::vector(to_parse.rbegin(), to_parse.rend()));  // CLI11 expects this order
   } catch (const CLI::ParseError& error) {
-    note_rejected();
     std::string problem = UnknownCommand(app);
     if (problem.empty() && error.get_exit_code() == 0) {
       return static_cast<ExitCode>(app.exit(error, context.out, context.err));  // --help
@@ -204,7 +197,6 @@ ExitCode ParseAndRun(Context& context, int argc, char** argv, const char* versio
     if (problem.empty()) problem = error.what();
     return FailOfUsage(context, *NamedCommand(app), problem);
   }
-  if (context.exit == ExitCode::kUsage) note_rejected();
   context.out.flush();
   if (!context.out) {
     context.exit = context.Fail(ExitCode::kError,

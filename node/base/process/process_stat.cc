@@ -18,19 +18,16 @@ ProcessStat StatOfProcess(std::string_view pid) {
   // The second field is the program's name, which can contain any character.
   const auto fields = Split(std::string_view(stat).substr(stat.rfind(')') + 1), ' ');
   const auto field = [&](size_t number) { return std::string(fields[number - 2]); };
-  if (fields.size() <= 32) return {};
+  if (fields.size() <= 20) return {};
   return {.pid = stat.substr(0, stat.find(' ')),
           .state = field(3),
           .parent = field(4),
-          .group = field(5),
+          .session = field(6),
           .terminal = field(7),
-          .foreground_group = field(8),
           .user_ticks = field(14),
           .system_ticks = field(15),
           .threads = field(20),
-          .start = field(22),
-          .ignored_signals = field(33),
-          .caught_signals = field(34)};
+          .start = field(22)};
 }
 
 }  // namespace decentd

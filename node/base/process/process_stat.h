@@ -12,9 +12,8 @@ std::string ReadFromProc(const std::string& name);
 // Fields of proc_pid_stat(5), as the kernel prints them. All are empty if the process does not
 // exist.
 struct ProcessStat {
-  std::string pid{}, state{}, parent{}, group{}, terminal{}, foreground_group{};
+  std::string pid{}, state{}, parent{}, session{}, terminal{};
   std::string user_ticks{}, system_ticks{}, threads{}, start{};
-  std::string ignored_signals{}, caught_signals{};
 };
 
 // `pid`: a number, or "self".

@@ -160,15 +160,9 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
       judge, {"decentctl judge \"What is 17 * 23?\" --answer 391 --answer 401",
               "decentctl judge --file task.txt --answer-file a.patch --answer-file b.patch --quiet",
               "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm"});
-  SetAction(judge, context, [&context, options, judge] {
+  SetAction(judge, context, [&context, options] {
     if (options->judge_harm && !options->min_score) options->min_score = kMinScoreOfAction;
-    const ExitCode code = RunRound(context, *options);
-    // With an empty file, `check $(cat FILE)` would mean the last conversation.
-    const bool needs_id = !options->id_file.empty() && !options->estimate;
-    if (needs_id && code != ExitCode::kOk && ReadTextFile(options->id_file).value_or("").empty()) {
-      NoteBegunQuestion(*judge, options.get());
-    }
-    return code;
+    return RunRound(context, *options);
   });
 }
 
@@ -180,7 +174,8 @@ void AddCheckCommand(CLI::App& app, Context& context) {
       "The id below an earlier answer. With --answer-file, the question, or '-' for standard input");
   check->remove_option(check->get_option("--committee"));
   check->get_option("--model")->description(
-      "'decent' lets all members check, also those that have not received the conversation");
+      "'decent' lets all members check. Those that have not received the conversation need your "
+      "reply, or the answer's id");
   check->get_option("--quiet")->description("Print only the outcome");
   check->remove_option(check->get_option("--short"));
   auto* text = check
@@ -198,7 +193,7 @@ void AddCheckCommand(CLI::App& app, Context& context) {
                    "Exit with status 16 at this outcome or a worse one, and with 17 if the text is "
                    "not checked")
       ->check(CLI::IsMember({"contradicted", "doubted", "unconfirmed"}));
-  SetExamples(check, {"decentctl check", "decentctl check 3f9a1c07", "decentctl check -m decent --fail-on doubted",
+  SetExamples(check, {"decentctl check", "decentctl check 3f9a1c07", "decentctl check 3f9a1c07 -m decent --fail-on doubted",
                       "decentctl check \"What is the daily dose?\" --answer-file answer.txt"});
   SetAction(check, context, [&context, options, check] {
     if (check->count("question") > 0 && options->answer_files.empty()) {
@@ -211,7 +206,6 @@ void AddCheckCommand(CLI::App& app, Context& context) {
     }
     options->checks = options->interactive = true;
     options->remembers = !options->answer_files.empty() && check->count("--no-history") == 0;
-    if (!options->answer_files.empty()) NoteBegunQuestion(*check, options.get());
     return RunAsk(context, *options);
   });
 }
@@ -264,7 +258,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   // The further words of the question. An option with several values would split "[1,2]".
   ask->allow_extras();
   ask->add_flag("--continue,-c", options->continues,
-                "Continue this terminal's last conversation, or else your latest one");
+                "Continue your last conversation. If you can mean another one, you must confirm it");
   // CLI11 would read an empty variable of the shell as a missing option.
   ask->add_option_function<std::string>(
          "--continue-from", [options](const std::string& id) { options->continue_from = id; },
@@ -346,7 +340,6 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "git diff | decentctl ask \"Summarize this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
-    NoteBegunQuestion(*ask, options.get());
     if (ask->count("--accept") > 0) return RunAccept(context, *ask, *options);
     if (ask->count("--forget") > 0) return RunForget(context, *ask, *options);
     options->continues |= options->replaces;

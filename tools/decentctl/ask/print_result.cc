@@ -80,14 +80,16 @@ void AddStepsAfterCheck(const Context& context, const AskOptions& options,
   const CheckReport check = CheckOf(report).value();
   const bool is_disputed =
       check.outcome == CheckOutcome::kContradicted || check.outcome == CheckOutcome::kDoubted;
+  const std::string id = report.proof.round.Hex().substr(0, 8);
   if (is_stored && is_disputed) {
     // The members of a check receive no follow-up without a new choice.
     const std::vector<std::string>& members = report.proof.query.members;
-    const std::string choice = options.remembers && !members.empty() ? " -m " + members[0] : "";
-    steps.push_back({"Repair", context.invocation.Advised("ask -c \"fix that\"" + choice)});
+    const std::string ask = options.remembers && !members.empty()
+                                ? Concat("ask --continue-from ", id, " -m ", members[0])
+                                : "ask -c";
+    steps.push_back({"Repair", context.invocation.Advised(ask + " \"fix that\"")});
   }
   if (const CheckReport::Result* other = AcceptedResultOf(check)) {
-    const std::string id = report.proof.round.Hex().substr(0, 8);
     steps.push_back({"Other result", context.invocation.Advised(
                                          Concat("explain ", id, " --answer ", other->rank))});
   }

@@ -40,8 +40,10 @@ ExitCode ObtainConsent(const Context& context, const AskOptions& options, const 
   const std::string models = PrintableLine(ListOfModels(further));
   std::string text =
       options.check_id ? "the conversation up to this answer" : "this whole conversation";
-  // No line above has the title.
-  if (options.quiet) text = Concat("all of \"", TitleOf(checked.messages()), "\"");
+  // The person must see which conversation it is.
+  if (options.quiet || checked.doubt != Doubt::kNone) {
+    text = Concat("all of \"", TitleOf(checked.messages()), "\"");
+  }
   const std::string notice = Screen::Of(STDERR_FILENO)
                                  .Indented(Concat("A check sends ", text, " also to ", models, ".",
                                                   NoteOnOperators(checked.receivers())),
@@ -49,21 +51,17 @@ ExitCode ObtainConsent(const Context& context, const AskOptions& options, const 
   const std::string price = EstimatedPrice(setup, check);
   const std::string question =
       Concat("Send it, for ", price.empty() ? "an unknown price" : price, "?");
-  if (UserAddsMembers(context, options, checked, notice + question)) return ExitCode::kOk;
-  return RejectCheck(context, ExitCode::kError,
-                     Concat("you have not agreed to send this conversation to ", models,
-                            "; to send it there, ", checked.is_typed ? "name its id, and " : "",
-                            "add -m decent, or choose --members NAME,NAME"));
+  if (PersonAgrees(context, NoticeOfDoubt(checked) + notice + question)) return ExitCode::kOk;
+  return RejectCheck(
+      context, ExitCode::kError,
+      Concat("you have not agreed to send this conversation to ", models, "; to send it there, ",
+             options.check_id ? "" : "name its id, which 'ask --id-file FILE' writes, and ",
+             "add -m decent, or choose --members NAME,NAME"));
 }
 
-// `amends`: the user has not confirmed that the conversation is the present one, so its record
-// stays.
 bool SaveChecked(const Context& context, const LastConversation& last,
-                 const EarlierConversation& checked, bool amends = false) {
-  const std::string bytes = EncodeWithCheck(checked.answer_bytes, checked.check);
-  const absl::Status saved =
-      amends ? last.Amend(checked)
-             : last.Note({.kind = QuestionEvent::Kind::kAnswered, .conversation = bytes});
+                 const EarlierConversation& checked) {
+  const absl::Status saved = last.Amend(checked);
   if (!saved.ok()) context.Warn("cannot store the check for --continue: " + MessageOf(saved));
   return saved.ok();
 }
@@ -118,16 +116,10 @@ ExitCode ConfirmCheck(const Context& context, const AskOptions& options, const O
                       const EarlierConversation& checked, const Query& check,
                       const MemberList& further) {
   const std::string title = TitleOf(checked.messages());
-  const AnswerStanding& standing = checked.last.stored;
-  if (!standing.is_last) {
-    const ExitCode confirmed = ConfirmOlderAnswer(context, options, title);
-    if (confirmed != ExitCode::kOk) return confirmed;
-  }
-  // The consent of a script is meant for its own question.
-  if (!standing.is_known && !IsRunByPerson(options)) {
-    return RejectCheck(context, ExitCode::kError,
-                       "the latest conversation comes from another terminal; name the answer's "
-                       "id, which 'ask --id-file FILE' writes");
+  if (checked.doubt != Doubt::kNone && further.empty() &&
+      !PersonAgrees(context,
+                    Concat(NoticeOfDoubt(checked), "Check the last answer of \"", title, "\"?"))) {
+    return FailOfDoubt(context, checked);
   }
   if (!options.quiet) {
     const std::string answer = options.check_id
@@ -135,9 +127,7 @@ ExitCode ConfirmCheck(const Context& context, const AskOptions& options, const O
                                    : Concat("the last answer of \"", title);
     context.err << Screen::Of(STDERR_FILENO).Entry("Checking ", answer + "\"");
   }
-  // A person who has confirmed an older answer knows it too.
-  const bool is_known = (standing.is_known && !checked.is_typed) || !standing.is_last;
-  if (further.empty() || (is_known && NamesCheckingMembers(options))) return ExitCode::kOk;
+  if (further.empty() || (options.check_id && NamesCheckingMembers(options))) return ExitCode::kOk;
   return ObtainConsent(context, options, setup, checked, check, further);
 }
 
@@ -163,6 +153,9 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
   ConversationOrExit found = ConversationToCheck(context, options, setup, deadline);
   if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
   checked = std::get<EarlierConversation>(std::move(found));
+  if (checked->doubt != Doubt::kNone && !options.estimate && !IsPersonPresent()) {
+    return FailOfDoubt(context, *checked);
+  }
   if (checked->stopped) {
     return RejectCheck(
         context, ExitCode::kError,
@@ -195,7 +188,7 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
   if (options.check_id || options.estimate) return ExitCode::kOk;
   MemberList& consented = checked->check.consented;
   consented.insert(consented.end(), further.begin(), further.end());
-  SaveChecked(context, last, *checked, /*amends=*/true);  // the consent outlives a check that fails
+  SaveChecked(context, last, *checked);  // the consent outlives a check that fails
   return ExitCode::kOk;
 }
 
@@ -214,7 +207,7 @@ bool RememberFindings(const Context& context, const AskOptions& options,
   std::vector<CheckTurns>& turns = checked.check.turns;
   std::erase_if(turns, [&](const CheckTurns& one) { return one.request == added.request; });
   turns.push_back(std::move(added));
-  return SaveChecked(context, last, checked, /*amends=*/options.check_id.has_value());
+  return SaveChecked(context, last, checked);
 }
 
 }  // namespace decentd

@@ -12,7 +12,6 @@ namespace decentd {
 inline constexpr char kLatestPlace[] = "latest";
 inline constexpr char kConversationEnding[] = ".bundle";
 inline constexpr char kStoppedEnding[] = ".bundle.stopped";
-inline constexpr char kQuestionEnding[] = ".bundle.question";
 
 // `way` leads from the client to the council.
 inline std::string NameOfCouncil(const PublicKey& client, const std::string& way) {

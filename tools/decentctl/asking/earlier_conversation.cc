@@ -14,6 +14,7 @@
 #include "node/questions/asking/check_turns.h"
 #include "node/questions/asking/policies/solo.h"
 #include "node/questions/report/check_report.h"
+#include "tools/decentctl/asking/stored_members.h"
 #include "tools/decentctl/view/bundle_report.h"
 
 namespace decentd {
@@ -49,23 +50,6 @@ void WriteLongText(std::string_view text, ByteWriter& out) {
 }
 
 std::string ReadLongText(ByteReader& in) { return std::string(in.Raw(in.U64())); }
-
-void WriteStoredChoice(const MemberList& members, ByteWriter& out) {
-  out.U16(static_cast<uint16_t>(members.size()));
-  for (const WantedMember& member : members) {
-    out.String(member.name);
-    out.String(member.model.value());
-  }
-}
-
-MemberList ReadStoredChoice(ByteReader& in) {
-  MemberList members(in.U16());
-  for (WantedMember& member : members) {
-    member.name = in.String();
-    member.model = in.String();
-  }
-  return members;
-}
 
 std::string WithChecksum(std::string_view start, const ByteWriter& body) {
   return Concat(start, Sha256(body.bytes()).View(), body.bytes());

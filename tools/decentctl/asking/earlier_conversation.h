@@ -13,7 +13,7 @@
 #include "node/questions/asking/inquiry.h"
 #include "node/questions/asking/transcript.h"
 #include "node/questions/report/round_report.h"
-#include "tools/decentctl/asking/last_question.h"
+#include "tools/decentctl/asking/question_log.h"
 
 namespace decentd {
 
@@ -39,10 +39,7 @@ struct EarlierConversation {
   std::string answer_bytes{};  // its file without `check`
   // The position of the last question in `text`, if the user has stopped it.
   std::optional<size_t> stopped{};
-  LastQuestion last{};  // the default is right for a conversation that the user names by its id
-  // A person has typed a command without an id into a shell. No record shows which answer this
-  // person has seen last, so only a reply adds a member.
-  bool is_typed = false;
+  Doubt doubt = Doubt::kNone;  // a conversation that the user names by its id has none
 
   const std::vector<ChatMessage>& messages() const { return text.messages(); }
   const Audience& receivers() const { return text.receivers().value(); }

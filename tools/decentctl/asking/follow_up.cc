@@ -64,12 +64,32 @@ std::string QuestionOfConsent(const NewQuery& query) {
                 "\" there?");
 }
 
-// For a follow-up with a choice. The choice is a consent only if the conversation is known.
+constexpr char kAdviceOfId[] =
+    "\n  No model was asked. Name the answer, as in 'ask --continue-from ID' or 'check ID'. "
+    "'ask --id-file FILE' writes its id.";
+
+const char* CauseOfDoubt(Doubt doubt) {
+  switch (doubt) {
+    case Doubt::kNoQuestion:
+      return "no earlier question is known in this session";
+    case Doubt::kOtherParent:
+      return "another shell or program has asked this session's last question";
+    case Doubt::kNoAnswer:
+      return "your last question has no stored answer from this council";
+    case Doubt::kNarrowerQuestion:
+      return "a later question in another session has left out a member of this conversation";
+    case Doubt::kNone:
+      break;
+  }
+  return "";
+}
+
+// For a follow-up with a choice. The choice is a consent only together with an id.
 ExitCode ConsentByChoice(const Context& context, const AskOptions& options,
                          const OnlineSetup& setup, EarlierConversation& earlier, NewQuery& query) {
   // An estimate sends no text.
-  const bool is_known = earlier.last.stored.is_known && (!earlier.is_typed || options.estimate);
-  if (is_known || (!setup.roster && CheckSameCouncil(setup, earlier).ok())) {
+  if (options.continue_from || options.estimate ||
+      (!setup.roster && CheckSameCouncil(setup, earlier).ok())) {
     query.Consent(query.choice());
     return ExitCode::kOk;
   }
@@ -77,25 +97,15 @@ ExitCode ConsentByChoice(const Context& context, const AskOptions& options,
                                   ? PrintableLine(ListOfModels(query.WithoutConsent(*setup.roster)))
                                   : "all members";
   if (further.empty()) return ExitCode::kOk;
-  const std::string notice =
-      Concat(earlier.last.stored.is_known
-                 ? "This conversation"
-                 : "The latest conversation may not be the one that you mean.\nIt",
-             " has not gone to ", further, ".");
-  if (UserAddsMembers(context, options, earlier, notice + QuestionOfConsent(query))) {
-    query.Consent(Choice::All());
-    earlier.last.is_unanswered = false;  // the person has confirmed the conversation
-    return ExitCode::kOk;
+  if (!PersonAgrees(context, Concat(NoticeOfDoubt(earlier), "This conversation has not gone to ",
+                                    further, ".", QuestionOfConsent(query)))) {
+    return context.Fail(
+        ExitCode::kError,
+        Concat("you have not agreed to send this conversation to ", further, kAdviceOfId));
   }
-  const std::string cause =
-      earlier.is_typed
-          ? Concat("you have not agreed to send \"", TitleOf(query.text()), "\" to ")
-          : "the latest conversation may precede your last question, or come from another "
-            "terminal. It has not gone to ";
-  return context.Fail(ExitCode::kError,
-                      Concat(cause, further,
-                             "\n  No question was asked. Name the conversation with "
-                             "--continue-from ID; 'ask --id-file FILE' writes the id."));
+  query.Consent(Choice::All());
+  earlier.doubt = Doubt::kNone;  // the question has shown the title
+  return ExitCode::kOk;
 }
 
 // For a follow-up without a choice.
@@ -127,29 +137,8 @@ absl::Status KeepReceivers(const Context& context, const AskOptions& options,
   if (!status.ok()) {
     return InvalidArgument(news, ", but ", MessageOf(status), ". To ask all, add -m decent");
   }
-  context.Warn(news + "; to ask all members, add -m decent");
+  context.Warn(news + "; to ask all members, use --continue-from ID -m decent");
   return status;
-}
-
-// The follow-up can be as private as the last question that has no stored answer. Returns that
-// question's members, or an empty text if the query reaches no other one.
-std::string NarrowerChoice(const std::string& choice, const Roster* roster, const Query& query) {
-  NewQuery earlier;
-  if (choice.empty() || !ApplyModelFlag(choice, roster, earlier).ok() || earlier.asked().empty()) {
-    return PrintableLine(choice);
-  }
-  if (CompareAudience(*roster, AudienceOf(*roster, earlier), query).further.empty()) return "";
-  const MemberNames names(roster);
-  std::vector<std::string> labels;
-  for (const std::string& name : earlier.asked()) labels.push_back(names.WithName(name));
-  return Join(labels, ", ");
-}
-
-// No value if a script or a job in the background runs the command.
-std::optional<bool> ReplyOfUser(const Context& context, const AskOptions& options,
-                                const std::string& question) {
-  if (!IsRunByPerson(options) || options.estimate) return std::nullopt;
-  return context.Confirms(question);
 }
 
 std::string DescribeFollowUp(const std::string& title, const Roster* roster, const Query& query) {
@@ -161,39 +150,15 @@ std::string DescribeFollowUp(const std::string& title, const Roster* roster, con
 
 // For a follow-up without a choice.
 ExitCode ConfirmReceivers(const Context& context, const AskOptions& options,
-                          const OnlineSetup& setup, EarlierConversation& earlier, NewQuery& query) {
+                          const OnlineSetup& setup, const EarlierConversation& earlier,
+                          NewQuery& query) {
   const absl::Status kept = KeepReceivers(context, options, setup, earlier, query);
+  if (kept.ok()) return ExitCode::kOk;
   if (IsUnreachable(kept)) return FailOfCouncil(kept, context);
-  if (!kept.ok()) {
-    return context.Fail(ExitCode::kError,
-                        PrintableLine(MessageOf(kept)) +
-                            "\n  No question was asked. Add --members NAME,NAME, or -m decent for "
-                            "all members.");
-  }
-  const std::string narrower = NarrowerChoice(earlier.last.choice, setup.trusted(), query);
-  if (narrower.empty()) return ExitCode::kOk;
-  const std::string title = TitleOf(query.text());
-  const std::string fact =
-      narrower == kUnknownChoice
-          ? "last question may have been private, and --continue cannot tell whether it has an "
-            "answer"
-          : Concat("last question, for only ", narrower, ", has no answer that --continue knows");
-  const std::string question =
-      Concat("Your ", fact, ".\nContinue ", DescribeFollowUp(title, setup.trusted(), query), "?");
-  if (UserConsents(context, options, question)) {
-    earlier.last.is_unanswered = false;  // the person has confirmed the conversation
-    return ExitCode::kOk;
-  }
-  // A second --model would replace the first.
-  const std::string members =
-      query.asked().empty() && options.model.empty()
-          ? "-m decent"
-          : "--members " + NamesForFlag(AudienceOf(*setup.roster, query).members);
-  return context.Fail(
-      ExitCode::kError,
-      Concat("your ", fact,
-             "\n  No question was asked. Ask it again, or use --continue-from ID. To continue \"",
-             title, "\", add ", members, "."));
+  return context.Fail(ExitCode::kError,
+                      Concat(PrintableLine(MessageOf(kept)),
+                             "\n  No question was asked. Choose its members with --members "
+                             "NAME,NAME or -m decent. A script also needs --continue-from ID."));
 }
 
 // Puts the conversation before the question. A new system message replaces the old one.
@@ -243,7 +208,6 @@ std::string TitleOf(const std::vector<ChatMessage>& messages) {
 
 ConversationOrExit ConversationOfTerminal(const Context& context, OnlineSetup& setup,
                                           const LastConversation& last, absl::Time deadline) {
-  if (last.Question().round) PutSilentNodesLast(setup);
   const ExitCode caught_up = CatchUp(context, setup, last, deadline);
   if (caught_up != ExitCode::kOk) return caught_up;
   absl::StatusOr<EarlierConversation> earlier = last.Load();
@@ -253,36 +217,25 @@ ConversationOrExit ConversationOfTerminal(const Context& context, OnlineSetup& s
 }
 
 bool UserConsents(const Context& context, const AskOptions& options, const std::string& question) {
-  return ReplyOfUser(context, options, question).value_or(false);
+  return IsRunByPerson(options) && !options.estimate && context.Confirms(question).value_or(false);
 }
 
-bool UserAddsMembers(const Context& context, const AskOptions& options,
-                     const EarlierConversation& earlier, const std::string& question) {
-  if (!earlier.is_typed || options.estimate) return UserConsents(context, options, question);
-  // A job in the background would stop at the question.
-  return tcgetpgrp(STDERR_FILENO) == getpgrp() && context.Confirms(question).value_or(false);
+bool IsPersonPresent() { return tcgetpgrp(STDERR_FILENO) == getpgrp(); }
+
+bool PersonAgrees(const Context& context, const std::string& question) {
+  return IsPersonPresent() && context.Confirms(question).value_or(false);
 }
 
-ExitCode ConfirmOlderAnswer(const Context& context, const AskOptions& options,
-                            const std::string& title) {
-  const std::string notice =
-      Screen::Of(STDERR_FILENO)
-          .Indented(Concat("Your last question or revision has no stored answer. The latest "
-                           "answer belongs to \"",
-                           title, "\"."),
-                    0);
-  const std::optional<bool> confirmed = ReplyOfUser(
-      context, options, notice + (options.checks ? "Check that answer?" : "Continue from there?"));
-  if (!confirmed && options.checks) {
-    return context.Fail(ExitCode::kError,
-                        "cannot check: your last question has no stored answer. No model was "
-                        "asked; ask again and let it store the answer, or use --answer-file");
-  }
-  if (!confirmed) {
-    context.Warn(Concat("your last question has no answer, so this one follows \"", title, "\""));
-  }
-  if (confirmed.value_or(true)) return ExitCode::kOk;
-  return context.Fail(ExitCode::kError, "no model was asked; repeat your last command first");
+std::string NoticeOfDoubt(const EarlierConversation& earlier) {
+  if (earlier.doubt == Doubt::kNone) return "";
+  return Screen::Of(STDERR_FILENO)
+      .Indented(Concat("You may mean another conversation: ", CauseOfDoubt(earlier.doubt), "."), 0);
+}
+
+ExitCode FailOfDoubt(const Context& context, const EarlierConversation& earlier) {
+  return context.Fail(
+      ExitCode::kError,
+      Concat("the conversation is not confirmed: ", CauseOfDoubt(earlier.doubt), kAdviceOfId));
 }
 
 ExitCode FollowConversation(const Context& context, const AskOptions& options, OnlineSetup& setup,
@@ -298,32 +251,31 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
     return context.Fail(ExitCode::kNotFound,
                         "--replace: your last question was not stopped; no question was asked");
   }
+  if (options.estimate) earlier.doubt = Doubt::kNone;  // it sends no text
+  if (earlier.doubt != Doubt::kNone && !IsPersonPresent()) return FailOfDoubt(context, earlier);
+  if (earlier.doubt != Doubt::kNone && earlier.stopped && !options.replaces) {
+    context.Warn(
+        "the conversation still has your stopped question; --replace or --forget drops it");
+  }
   InsertConversation(options, earlier, query);
   const ExitCode allowed = chooses ? ConsentByChoice(context, options, setup, earlier, query)
                                    : ConfirmReceivers(context, options, setup, earlier, query);
   if (allowed != ExitCode::kOk) return allowed;
-  const std::string title = TitleOf(query.text());
+  const std::string follow_up = DescribeFollowUp(TitleOf(query.text()), setup.trusted(), query);
+  if (earlier.doubt != Doubt::kNone &&
+      !PersonAgrees(context, Concat(NoticeOfDoubt(earlier), "Continue ", follow_up, "?"))) {
+    return FailOfDoubt(context, earlier);
+  }
   // A conversation with one member keeps its price, and a check has already judged its answer.
   const bool is_solo = earlier.is_solo || !earlier.check.turns.empty();
   const bool is_plain = options.model.empty() && query.committee == 0 &&
                         query.min_confidence < ConfidenceLevel::kLow && query.offer.tools.empty();
   if (is_solo && is_plain && query.asked().size() == 1) query.policy = kSoloModelName;
-  if (earlier.stopped && !options.replaces && earlier.last.is_unanswered) {
-    context.Warn(
-        "the conversation still has your stopped question; --replace or --forget drops it");
-  }
-  if (earlier.last.is_unanswered) {
-    const ExitCode confirmed = ConfirmOlderAnswer(context, options, title);
-    if (confirmed != ExitCode::kOk) return confirmed;
-  }
   if (options.replaces && !options.estimate) {
     const absl::Status removed = last.ForgetStopped(/*keeps_own=*/options.remembers);
     if (!removed.ok()) context.Warn(MessageOf(removed));
   }
-  if (!options.quiet) {
-    context.err << Screen::Of(STDERR_FILENO)
-                       .Entry("Continuing ", DescribeFollowUp(title, setup.trusted(), query));
-  }
+  if (!options.quiet) context.err << Screen::Of(STDERR_FILENO).Entry("Continuing ", follow_up);
   return ExitCode::kOk;
 }
 
@@ -337,8 +289,8 @@ void RememberReview(const Context& context, const AskOptions& options,
     audience = CommonAudience(audience, AudienceOf(round->roster, round->query));
   }
   const LastConversation last(*setup);
-  const absl::Status saved = last.Note({.kind = QuestionEvent::Kind::kAnswered,
-                                        .conversation = EncodeConversation(messages, audience)});
+  last.NoteReceivers(audience.members);
+  const absl::Status saved = last.Store(EncodeConversation(messages, audience));
   if (saved.ok() || absl::IsAborted(saved) || !last.Exists()) return;
   context.Warn(Concat("--continue will not know this review: ", MessageOf(saved)));
 }

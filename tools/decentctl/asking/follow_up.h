@@ -26,15 +26,15 @@ std::string TitleOf(const std::vector<ChatMessage>& messages);
 bool IsRunByPerson(const AskOptions& options);
 // False without a question if a script or a job in the background runs the command.
 bool UserConsents(const Context& context, const AskOptions& options, const std::string& question);
-// The same for further members of this conversation. After a typed command, a pipe or --quiet does
-// not prevent the question.
-bool UserAddsMembers(const Context& context, const AskOptions& options,
-                     const EarlierConversation& earlier, const std::string& question);
-// Call it if the last question has no answer. The user may mean this missing answer, so a terminal
-// asks before an older one costs money. A script's follow-up gets a warning. A script's check
-// fails, because its consent is meant for another text. `title`: of the older conversation.
-ExitCode ConfirmOlderAnswer(const Context& context, const AskOptions& options,
-                            const std::string& title);
+// Whether the command is in the foreground of standard error's terminal. Unlike IsRunByPerson, it
+// holds with a pipe or --quiet too.
+bool IsPersonPresent();
+// False without a question if no person is present.
+bool PersonAgrees(const Context& context, const std::string& question);
+// The line before a question about this conversation. Empty if it has no doubt.
+std::string NoticeOfDoubt(const EarlierConversation& earlier);
+// The error if no person has confirmed a conversation that has a doubt.
+ExitCode FailOfDoubt(const Context& context, const EarlierConversation& earlier);
 
 // Applies --continue or --continue-from. Errors go to the context. REQUIRES: the query has the
 // options' model and choice.

@@ -1,12 +1,10 @@
 #include "tools/decentctl/asking/last_conversation.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
-#include <tuple>
+#include <ranges>
 #include <utility>
 
 #include "absl/time/clock.h"
@@ -31,53 +29,25 @@ constexpr std::string_view kTerminalPlace = "terminal-";
 constexpr std::chrono::days kLifeOfForeignTerminal{30};
 constexpr char kLateAnswer[] = "a later question has replaced its conversation";
 
-uint64_t NowInNanoseconds() { return static_cast<uint64_t>(absl::GetCurrentTimeNanos()); }
-
-// A process asks one question.
-QuestionOrigin& OwnOrigin() {
-  static QuestionOrigin origin{NowInNanoseconds()};
-  return origin;
+// Of this command's question, or 0 if it has none.
+uint64_t& OwnQuestionId() {
+  static uint64_t id = 0;
+  return id;
 }
 
-LastQuestion AfterOwnEvent(const LastQuestion& last, const QuestionEvent& event) {
-  return AfterEvent(last, event, OwnOrigin());
+// Its lock covers the log and all conversations, unless the file system has no locks.
+fs::path FolderOfConversations() { return UserStateFolder() / "conversations"; }
+fs::path QuestionLogFile() { return FolderOfConversations() / "questions"; }
+
+QuestionLog ReadQuestionLog() {
+  // In a read-only folder, the log lacks the later questions.
+  if (access(FolderOfConversations().c_str(), W_OK) != 0) return {};
+  return DecodeQuestionLog(ReadFileBytes(QuestionLogFile(), limits::kMaxBundleBytes).value_or(""));
 }
 
-// Unlike an invoker, it stays the same if a program such as make starts a shell for each command.
-std::string AskerOfCommand() {
-  static const std::string asker = InvokersOfCommand().empty() ? "" : Concat(getsid(0));
-  return asker;
-}
-
-LastQuestion ReadQuestion(const std::string& stem) {
-  if (auto marked = QuestionOfMarks(stem, AskerOfCommand())) return *std::move(marked);
-  const std::string bytes = ReadFileBytes(stem + kQuestionEnding, 1 << 20).value_or("");
-  LastQuestion last = DecodeLastQuestion(bytes, AskerOfCommand());
-  // A full disk can leave a record without times.
-  if (struct stat file{}; last.begun == 0 && stat((stem + kQuestionEnding).c_str(), &file) == 0) {
-    last.begun = static_cast<uint64_t>(absl::ToUnixNanos(absl::TimeFromTimespec(file.st_mtim)));
-  }
-  if (last.begun > NowInNanoseconds()) last.begun = last.asked = 0;  // the clock was set back
-  return last;
-}
-
-// On a full disk, the record is written in place. If that fails too, it is empty or cut, and so
-// allows the least.
-void WriteQuestion(const std::string& stem, const LastQuestion& last) {
-  const std::string file = stem + kQuestionEnding;
-  const std::string bytes = EncodeLastQuestion(last, AskerOfCommand());
-  if (!ReplaceFile(file, bytes, 0600).ok()) {
-    const int emptied = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    if (emptied < 0) return;
-    std::ignore = write(emptied, bytes.data(), bytes.size());
-    close(emptied);
-  }
-  RemoveMarks(stem);
-}
-
-fs::path& FolderOfLastNote() {
-  static fs::path folder;
-  return folder;
+// An outdated log must not stay, and a removal also works on a full disk.
+void WriteQuestionLog(const QuestionLog& log) {
+  if (!ReplaceFile(QuestionLogFile(), EncodeQuestionLog(log), 0600).ok()) ForgetQuestions();
 }
 
 bool HasConversationAt(const std::string& stem) {
@@ -86,12 +56,22 @@ bool HasConversationAt(const std::string& stem) {
 
 }  // namespace
 
-LastConversation::LastConversation(fs::path folder) : folder_(std::move(folder)) { FindPlaces(); }
+void NoteQuestion() {
+  if (UserStateFolder().empty() || !MakeFolders(FolderOfConversations()).ok()) return;
+  const Descriptor lock = LockFolder(FolderOfConversations());
+  OwnQuestionId() = static_cast<uint64_t>(absl::GetCurrentTimeNanos());
+  QuestionLog log = ReadQuestionLog();
+  AddQuestion({OwnQuestionId(), OriginOfCommand()}, log);
+  WriteQuestionLog(log);
+}
 
-LastConversation::LastConversation(const OnlineSetup& setup) {
-  OwnOrigin();  // a check notes no beginning
-  const fs::path state = UserStateFolder();
-  if (state.empty() || !setup.config) return;
+void ForgetQuestions() {
+  if (!UserStateFolder().empty()) unlink(QuestionLogFile().c_str());
+}
+
+LastConversation::LastConversation(const OnlineSetup& setup)
+    : origin_(OriginOfCommand()), question_(OwnQuestionId()) {
+  if (UserStateFolder().empty() || !setup.config) return;
   const PublicKey client = ReadKeyFileInfo(setup.config->key).value_or(KeyFileInfo{}).public_key;
   std::error_code ignored;
   std::string way;
@@ -100,20 +80,10 @@ LastConversation::LastConversation(const OnlineSetup& setup) {
   } else {
     for (const auto& node : setup.clients) Append(way, " ", node->url());
   }
-  folder_ = state / "conversations" / NameOfCouncil(client, way);
-  FindPlaces();
+  folder_ = FolderOfConversations() / NameOfCouncil(client, way);
+  if (const std::string id = IdOfTerminal(); !id.empty()) places_ = {Concat(kTerminalPlace, id)};
+  places_.emplace_back(kLatestPlace);
   if (!Exists()) AdoptSingleConversation(folder_, client, setup);
-}
-
-// A process that has asked a question through a command of its own is a script.
-void LastConversation::FindPlaces() {
-  places_ = {kLatestPlace};
-  for (const Invoker& invoker : InvokersOfCommand()) {
-    places_ = {Concat(kTerminalPlace, invoker.id), kLatestPlace};
-    is_typed_ = invoker.is_interactive;
-    is_in_background_ = invoker.is_in_background;
-    if (up::Exists(StemOf(places_.front()) + kQuestionEnding)) return;
-  }
 }
 
 std::string LastConversation::StemOf(const std::string& place) const {
@@ -145,23 +115,31 @@ std::vector<std::string> LastConversation::CopiesOfConversation() const {
   return copies;
 }
 
-LastQuestion LastConversation::Question() const {
-  if (folder_.empty()) return {};
-  const std::string own_place = StemOf(places_.front());
-  LastQuestion own = ReadQuestion(own_place);
-  // In a read-only folder, a later question has left no record.
-  if (access(folder_.c_str(), W_OK) != 0) own.stored = {false, false};
-  if (places_.size() == 1 || HasConversationAt(own_place)) return own;
-  // The conversation comes from the latest place, so both records must allow its use.
-  LastQuestion latest = ReadQuestion(StemOf(kLatestPlace));
-  latest.stored &= own.stored;
-  if (is_in_background_) latest.stored.is_known = false;  // a person can have typed it meanwhile
-  latest.of_round &= own.stored;
-  if (!own.choice.empty()) latest.choice = own.choice;
-  latest.begun = own.begun;
-  latest.asked = own.asked;
-  own.stored = latest.stored;
-  return own.is_unanswered ? own : latest;
+bool LastConversation::HasPlace(const NotedQuestion& question, const std::string& place) const {
+  return question.council == folder_.filename() &&
+         (place == kLatestPlace || question.origin.session == origin_.session);
+}
+
+std::optional<OpenQuestion> LastConversation::FindOpenQuestion() const {
+  if (folder_.empty()) return std::nullopt;
+  const QuestionLog log = ReadQuestionLog();
+  for (const std::string& place : places_) {
+    for (const NotedQuestion& one : std::views::reverse(QuestionsBefore(log, question_, origin_))) {
+      if (!HasPlace(one, place)) continue;
+      if (one.round) return OpenQuestion{one.id, *one.round};
+      if (one.answer) return std::nullopt;
+    }
+    if (const auto round = OpenRoundOfMarks(StemOf(place))) return OpenQuestion{0, *round};
+    if (HasConversationAt(StemOf(place))) break;
+  }
+  return std::nullopt;
+}
+
+LastConversation LastConversation::InPlaceOf(const OpenQuestion& open) const {
+  LastConversation other = *this;
+  other.question_ = open.id;
+  other.awaited_ = open.round;
+  return other;
 }
 
 bool LastConversation::Exists() const { return up::Exists(ConversationFile()); }
@@ -179,8 +157,7 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
                  : Concat("cannot store conversations in ", folder_.string(),
                           "; make the folder writable, or set XDG_STATE_HOME"));
   }
-  // A conversation and its record change together, unless the file system has no locks.
-  const Descriptor lock = LockFolder(folder_);
+  const Descriptor lock = LockFolder(FolderOfConversations());
   const std::string file = ConversationFile();
   const absl::StatusOr<std::string> bytes = ReadFileBytes(file, 2 * limits::kMaxBundleBytes);
   if (!bytes.ok()) return bytes.status();
@@ -189,65 +166,65 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
     return absl::DataLossError(Concat("the last conversation in ", file,
                                       " is damaged; ask without --continue to begin a new one"));
   }
-  conversation->last = Question();
-  conversation->is_typed = is_typed_;
+  const QuestionLog log = ReadQuestionLog();
+  const FoundAnswer found{folder_.filename(), Sha256(conversation->answer_bytes),
+                          conversation->receivers().members};
+  conversation->doubt = DoubtAbout(found, QuestionsBefore(log, question_, origin_), origin_);
   return *std::move(conversation);
 }
 
-absl::Status LastConversation::Note(const QuestionEvent& event) const {
-  if (folder_.empty()) return absl::NotFoundError("found no home folder");
-  FolderOfLastNote() = folder_;
-  using enum QuestionEvent::Kind;
-  // In a pipeline, the command that reads the other's answer asks the later question.
-  if (event.kind == kAddressed) OwnOrigin() = {NowInNanoseconds(), event.choice};
-  if (event.kind == kBegun) OwnOrigin().choice = event.choice;
-  // Such an event only concerns earlier conversations.
-  const bool is_plain_start = event.kind == kBegun && event.choice.empty();
-  if (is_plain_start && !up::Exists(folder_)) return absl::OkStatus();
-  if (absl::Status made = MakeFolders(folder_); !made.ok()) return made;
-  const Descriptor lock = LockFolder(folder_);
-  if (!event.conversation.empty()) return Store(event);
-  for (const std::string& place : places_) {
-    WriteQuestion(StemOf(place), AfterOwnEvent(ReadQuestion(StemOf(place)), event));
-  }
-  return absl::OkStatus();
+void LastConversation::ChangeQuestion(const std::function<void(NotedQuestion&)>& change) const {
+  if (folder_.empty() || question_ == 0) return;
+  const Descriptor lock = LockFolder(FolderOfConversations());
+  QuestionLog log = ReadQuestionLog();
+  const auto own = std::ranges::find(log, question_, &NotedQuestion::id);
+  if (own == log.end() || (awaited_ && own->round != awaited_)) return;
+  change(*own);
+  WriteQuestionLog(log);
 }
 
-// A crash between the two files must not make an older or a foreign conversation a known one.
-absl::Status LastConversation::Store(const QuestionEvent& event) const {
-  const LastQuestion own = Question();
-  const bool is_stopped = event.kind == QuestionEvent::Kind::kStopped;
+void LastConversation::NoteReceivers(const MemberList& receivers) const {
+  ChangeQuestion([&](NotedQuestion& own) {
+    own.council = folder_.filename();
+    own.receivers = receivers;
+  });
+}
+
+void LastConversation::NoteRound(const std::optional<RoundId>& round) const {
+  ChangeQuestion([&](NotedQuestion& own) {
+    own.round = round;
+    own.answer.reset();
+  });
+}
+
+absl::Status LastConversation::Store(const std::string& answer_bytes,
+                                     const CheckOfConversation& check, bool is_stopped) const {
+  if (folder_.empty()) return absl::NotFoundError("found no home folder");
+  if (absl::Status made = MakeFolders(folder_); !made.ok()) return made;
+  const Descriptor lock = LockFolder(FolderOfConversations());
+  QuestionLog log = ReadQuestionLog();
+  const auto own = std::ranges::find(log, question_, &NotedQuestion::id);
+  if (own != log.end() && awaited_ && own->round != awaited_)
+    return absl::AbortedError(kLateAnswer);
+  const std::string bytes = EncodeWithCheck(answer_bytes, check);
   for (const std::string& place : places_) {
+    const bool is_late = std::any_of(own, log.end(), [&](const NotedQuestion& later) {
+      return later.id != question_ && later.answer && HasPlace(later, place);
+    });
+    if (is_late && place == places_.front()) return absl::AbortedError(kLateAnswer);
+    if (is_late) continue;
     const std::string stem = StemOf(place);
-    const LastQuestion before = ReadQuestion(stem);
-    const LastQuestion after = AfterOwnEvent(OwnOrigin().time < before.begun ? before : own, event);
-    if (IsLate(before, event, OwnOrigin())) {
-      WriteQuestion(stem, after);
-      continue;
-    }
-    if (!before.round) WriteQuestion(stem, AfterOwnEvent(before, {QuestionEvent::Kind::kBegun}));
     const std::string file = stem + (is_stopped ? kStoppedEnding : kConversationEnding);
-    if (absl::Status saved = ReplaceFile(file, event.conversation, 0600); !saved.ok()) return saved;
+    if (absl::Status saved = ReplaceFile(file, bytes, 0600); !saved.ok()) return saved;
     if (!is_stopped) unlink((stem + kStoppedEnding).c_str());
-    WriteQuestion(stem, after);
+    RemoveMarks(stem);
   }
   ForgetClosedTerminals();
-  return IsLate(own, event, OwnOrigin()) ? absl::AbortedError(kLateAnswer) : absl::OkStatus();
-}
-
-void LastConversation::NoteForAllCouncils(const QuestionEvent& event) {
-  const fs::path state = UserStateFolder();
-  if (state.empty()) return;
-  const fs::path noted = FolderOfLastNote();
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(state / "conversations", ignored)) {
-    const fs::path& council = entry.path();
-    if (const std::string stem = StemOfSingleConversation(council); !stem.empty()) {
-      WriteQuestion(stem, AfterOwnEvent(ReadQuestion(stem), event));
-    } else if (council != noted && fs::is_directory(council, ignored)) {
-      LastConversation(council).Note(event).IgnoreError();
-    }
-  }
+  if (own == log.end()) return absl::OkStatus();
+  own->round.reset();
+  own->answer = Sha256(answer_bytes);
+  WriteQuestionLog(log);
+  return absl::OkStatus();
 }
 
 absl::Status LastConversation::ForgetStopped(bool keeps_own) const {
@@ -260,11 +237,10 @@ absl::Status LastConversation::ForgetStopped(bool keeps_own) const {
     std::error_code error;
     fs::remove(file, error);
     if (error) return absl::InternalError(Concat("cannot remove ", file, ": ", error.message()));
-    // The conversation before it can be another one. The record's round would bring the turns back.
-    const std::string stem = file.substr(0, file.rfind(kStoppedEnding));
-    const LastQuestion older = AfterOwnEvent(ReadQuestion(stem), {QuestionEvent::Kind::kBegun});
-    WriteQuestion(stem, AfterOwnEvent(older, {QuestionEvent::Kind::kFailed}));
+    RemoveMarks(file.substr(0, file.rfind(kStoppedEnding)));
   }
+  // The round of an open follow-up would bring the turns back.
+  if (const auto open = FindOpenQuestion()) InPlaceOf(*open).NoteRound(std::nullopt);
   return absl::OkStatus();
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,18 @@
 #include "tools/decentctl/base/online_setup.h"
 
 namespace decentd {
+
+// Adds this command's question to the log, without receivers. Call it before anything can fail.
+// Otherwise, a later command would mistake an older conversation for this one.
+void NoteQuestion();
+// Removes the log of all councils, so that each conversation needs a confirmation.
+void ForgetQuestions();
+
+// A question whose command has not stored an answer yet.
+struct OpenQuestion {
+  uint64_t id = 0;  // as in the log, or 0 for the mark of an earlier release
+  RoundId round;
+};
 
 // Several processes can use the same conversation. It ends with the answer to the last question.
 class LastConversation {
@@ -26,39 +39,44 @@ class LastConversation {
 
   // NOT_FOUND or DATA_LOSS, with advice.
   absl::StatusOr<EarlierConversation> Load() const;
-  LastQuestion Question() const;
   bool Exists() const;
+  // No value unless its answer would replace the conversation that Load reads.
+  std::optional<OpenQuestion> FindOpenQuestion() const;
+  // The next three functions concern this command's question. In the result, they concern `open`.
+  LastConversation InPlaceOf(const OpenQuestion& open) const;
 
-  // The one function that turns a question's events into files. Each write is atomic, and only the
-  // user can read the files. An error means that the event's conversation is not stored, and
-  // ABORTED that it is late. After a stop, the conversation before it stays until the next answer.
-  absl::Status Note(const QuestionEvent& event) const;
-  // For a command whose council is unknown. Leaves out a council that this process has noted.
-  static void NoteForAllCouncils(const QuestionEvent& event);
+  void NoteReceivers(const MemberList& receivers) const;
+  // No value if the question will have no answer.
+  void NoteRound(const std::optional<RoundId>& round) const;
+  // The first two arguments are those of EncodeWithCheck. Each write is atomic, and only the user
+  // can read the files. ABORTED if a later question has stored its answer first. After a stop, the
+  // conversation before it stays until the next answer.
+  absl::Status Store(const std::string& answer_bytes, const CheckOfConversation& check = {},
+                     bool is_stopped = false) const;
 
   // Returns to the conversation before all stopped questions. NOT_FOUND if the last one is none.
   // `keeps_own`: only other places lose their copy, because the next question replaces this one.
   absl::Status ForgetStopped(bool keeps_own = false) const;
-  // Replaces the checks of the conversation that Load reads, and keeps the record of the last
-  // question. ABORTED if that is another conversation by now.
+  // Replaces the checks of the conversation that Load reads. ABORTED if that is another
+  // conversation by now.
   absl::Status Amend(const EarlierConversation& checked) const;
 
  private:
-  explicit LastConversation(std::filesystem::path folder);
-
-  void FindPlaces();
   // The path of a place's files, without their endings.
   std::string StemOf(const std::string& place) const;
   std::string ConversationFile() const;
   // ConversationFile, and the files of other places with the same content.
   std::vector<std::string> CopiesOfConversation() const;
-  absl::Status Store(const QuestionEvent& event) const;
+  // Whether this question stores its answer at the place.
+  bool HasPlace(const NotedQuestion& question, const std::string& place) const;
+  void ChangeQuestion(const std::function<void(NotedQuestion&)>& change) const;
   void ForgetClosedTerminals() const;
 
   std::filesystem::path folder_;
   std::vector<std::string> places_;  // the terminal's comes first
-  bool is_typed_ = false;            // as in EarlierConversation
-  bool is_in_background_ = false;    // of a script
+  CommandOrigin origin_;
+  uint64_t question_;                 // its id in the log
+  std::optional<RoundId> awaited_{};  // of InPlaceOf; the question's own command can be ahead of it
 };
 
 }  // namespace decentd

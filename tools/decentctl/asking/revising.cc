@@ -49,10 +49,6 @@ ExitCode ReviseStoredRound(const Context& context, const AskOptions& options, On
       FetchRoundOfFlag(context, setup, "--merge-from", options.merge_from.value_or(""));
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const SharedProof& round = std::get<Answered>(fetched).proof;
-  // Even after a rejected revision, a follow-up can be as private as this round.
-  if (options.remembers && !options.estimate) {
-    LastConversation(setup).Note(AddressedEvent(round->query, /*follows=*/false)).IgnoreError();
-  }
   const absl::Status revised = Revise(round, *setup.roster, request);
   if (!revised.ok()) return context.Fail(ExitCode::kUsage, revised);
   if (options.remembers) WarnOfLaterTurns(context, LastConversation(setup), round->query);
@@ -72,8 +68,8 @@ ExitCode AcceptProposal(const Context& context, const AskOptions& options, const
   }
   const LastConversation last(*setup);
   WarnOfLaterTurns(context, last, second.query);
-  const absl::Status saved =
-      last.Note({.kind = QuestionEvent::Kind::kAnswered, .conversation = EncodeAccepted(second)});
+  last.NoteReceivers(AudienceOf(second.roster, second.query).members);
+  const absl::Status saved = last.Store(EncodeAccepted(second));
   if (!saved.ok()) {
     return context.Fail(ExitCode::kError, "cannot store the proposal: " + MessageOf(saved));
   }

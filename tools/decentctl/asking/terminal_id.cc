@@ -1,14 +1,8 @@
 #include "tools/decentctl/asking/terminal_id.h"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
-#include <csignal>
-#include <cstdint>
 #include <filesystem>
-#include <utility>
 #include <vector>
 
 #include "crypto/digest.h"
@@ -29,33 +23,10 @@ ProcessFacts FactsOfProcess(std::string_view pid) {
   return facts;
 }
 
-bool HasSignal(const std::string& set, unsigned number) {
-  uint64_t bits = 0;
-  return ParseNumber(set, bits) && ((bits >> (number - 1)) & 1U) != 0;
-}
-
-// POSIX makes an interactive shell survive these signals. A script can inherit that in a command
-// substitution, but it then leads no process group.
-bool IsInteractiveShell(const ProcessFacts& shell) {
-  return shell.terminal != "0" && shell.group == shell.pid &&
-         HasSignal(shell.ignored_signals, SIGQUIT) && HasSignal(shell.ignored_signals, SIGTTOU) &&
-         (HasSignal(shell.ignored_signals, SIGTERM) || HasSignal(shell.caught_signals, SIGTERM));
-}
-
-// From the command up to its shell. Passes over subshells, and over programs such as `timeout` and
-// `uvx`, whose arguments end as ours.
-std::vector<ProcessFacts> ProcessesUpToShell(const ProcessFacts& self) {
-  const size_t last_argument = self.command.rfind('\0', self.command.size() - 2);
-  std::vector<ProcessFacts> chain = {self, FactsOfProcess(self.parent)};
-  while (last_argument != std::string::npos) {
-    const ProcessFacts& shell = chain.back();
-    ProcessFacts above = FactsOfProcess(shell.parent);
-    if (above.pid.empty() || above.terminal != shell.terminal) break;
-    const bool wraps = shell.command.ends_with(self.command.substr(last_argument));
-    if (!wraps && above.command != shell.command) break;
-    chain.push_back(std::move(above));
-  }
-  return chain;
+ProcessKey KeyOfProcess(const ProcessStat& process) {
+  ProcessKey key;
+  return ParseNumber(process.start, key.start) && ParseNumber(process.pid, key.pid) ? key
+                                                                                    : ProcessKey();
 }
 
 // Within it, an id and a start time identify a process.
@@ -96,43 +67,28 @@ bool RunsAlias(const ProcessFacts& git) {
   return words.size() > 2;
 }
 
-// The process that the user's shell has started for this command.
-ProcessFacts TypedCommandOf(const ProcessFacts& self) {
-  const std::vector<ProcessFacts> above = GitProcessesAbove(self);
-  return above.empty() || !std::ranges::all_of(above, RunsAlias) ? self : above.back();
-}
-
-// Empty without a terminal.
-std::string IdOfTerminal(const ProcessFacts& self, const ProcessFacts& shell) {
-  if (shell.pid.empty()) return "";
-  std::string id = Concat(SpaceOfProcesses(), "-", shell.pid, "-", shell.start);
-  // A program such as an editor can open several terminals itself. Their numbers are used again.
-  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    struct stat device {};
-    if (isatty(stream) == 0 || fstat(stream, &device) != 0) continue;
-    if (shell.terminal == self.terminal && tcgetpgrp(stream) >= 0) return id;
-    return Concat(id, "-", device.st_rdev, "-", device.st_ctim.tv_sec, device.st_ctim.tv_nsec);
-  }
-  return shell.terminal == self.terminal && self.terminal != "0" ? id : "";
-}
-
 }  // namespace
 
 bool IsStartedByGit() {
   return !std::ranges::all_of(GitProcessesAbove(FactsOfProcess("self")), RunsAlias);
 }
 
-std::vector<Invoker> InvokersOfCommand() {
-  const ProcessFacts self = FactsOfProcess("self");
-  std::vector<Invoker> invokers;
-  for (const ProcessFacts& one : ProcessesUpToShell(TypedCommandOf(self))) {
-    const bool is_interactive = IsInteractiveShell(one);
-    const bool is_behind = one.terminal != "0" && one.group != one.foreground_group &&
-                           self.group != self.foreground_group;
-    invokers.push_back({IdOfTerminal(self, one), is_interactive, is_behind && !is_interactive});
-    if (invokers.back().id.empty()) return {};
-  }
-  return invokers;
+CommandOrigin OriginOfCommand() {
+  const ProcessStat self = StatOfProcess("self");
+  // The session is 0 if its leader is outside this container.
+  if (self.pid.empty() || self.session == "0") return {};
+  const ProcessStat parent = StatOfProcess(self.parent);
+  return {.session = Concat(SpaceOfProcesses(), "-", self.session),
+          .parent = KeyOfProcess(parent.session == self.session ? parent : self),
+          .self = KeyOfProcess(self)};
+}
+
+std::string IdOfTerminal() {
+  const CommandOrigin origin = OriginOfCommand();
+  if (origin.session.empty()) return "";
+  const ProcessStat leader = StatOfProcess(StatOfProcess("self").session);
+  const ProcessKey owner = leader.pid.empty() ? origin.parent : KeyOfProcess(leader);
+  return Concat(SpaceOfProcesses(), "-", owner.pid, "-", owner.start);
 }
 
 TerminalState StateOfTerminal(std::string_view id) {

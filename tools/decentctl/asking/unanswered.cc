@@ -53,17 +53,11 @@ MemberList ConsentThatLasts(const LastConversation& last, const Query& query) {
 
 }  // namespace
 
-void Remember(const Context& context, const LastConversation& last, const InquiryResult& result,
-              const RoundId& sent) {
+void Remember(const Context& context, const LastConversation& last, const InquiryResult& result) {
   const bool failed = !result.delivery.cause.empty() && !AwaitsUser(result.delivery);
-  if (!result.proof->aggregate || failed) {
-    return last.Note({QuestionEvent::Kind::kFailed}).IgnoreError();
-  }
+  if (!result.proof->aggregate || failed) return last.NoteRound(std::nullopt);
   const absl::Status saved =
-      last.Note({.kind = QuestionEvent::Kind::kAnswered,
-                 .round = sent,
-                 .conversation = EncodeWithCheck(result.proof->bytes,
-                                                 {ConsentThatLasts(last, result.proof->query)})});
+      last.Store(result.proof->bytes, {ConsentThatLasts(last, result.proof->query)});
   // Without an earlier conversation, --continue reports the problem itself.
   if (saved.ok() || absl::IsAborted(saved) || !last.Exists()) return;
   context.Warn(Concat("--continue will not know this answer: ", MessageOf(saved)));
@@ -73,10 +67,8 @@ void RememberStopped(const Context& context, const LastConversation& last, const
                      const std::optional<Audience>& before, const StoppedTurn& turn) {
   const Audience audience =
       AudienceAfter(before, {SentTurn::Kind::kStopped, AudienceOf(roster, turn.query)});
-  const absl::Status saved =
-      last.Note({.kind = QuestionEvent::Kind::kStopped,
-                 .conversation = EncodeWithCheck(EncodeStopped(turn.body, audience, turn.text),
-                                                 {ConsentThatLasts(last, turn.query)})});
+  const absl::Status saved = last.Store(EncodeStopped(turn.body, audience, turn.text),
+                                        {ConsentThatLasts(last, turn.query)}, /*is_stopped=*/true);
   if (!saved.ok()) {
     return context.Warn(Concat("--continue will not know this question: ", MessageOf(saved)));
   }
@@ -89,11 +81,13 @@ void RememberStopped(const Context& context, const LastConversation& last, const
               << "  remove it:   " << context.invocation.Advised("ask --forget") << "\n";
 }
 
-ExitCode CatchUp(const Context& context, const OnlineSetup& setup, const LastConversation& last,
+ExitCode CatchUp(const Context& context, OnlineSetup& setup, const LastConversation& last,
                  absl::Time deadline) {
-  const std::optional<RoundId> round = last.Question().round;
-  if (!round) return ExitCode::kOk;
-  const absl::Status ended = AwaitProof(context, setup, *round, deadline);
+  const std::optional<OpenQuestion> open = last.FindOpenQuestion();
+  if (!open) return ExitCode::kOk;
+  PutSilentNodesLast(setup);
+  const RoundId& round = open->round;
+  const absl::Status ended = AwaitProof(context, setup, round, deadline);
   if (absl::IsNotFound(ended)) return ExitCode::kOk;
   if (absl::IsDeadlineExceeded(ended)) {
     return context.Fail(ExitCode::kTimedOut,
@@ -102,7 +96,7 @@ ExitCode CatchUp(const Context& context, const OnlineSetup& setup, const LastCon
   }
   if (!ended.ok()) return FailOfCouncil(ended, context);
   std::set<size_t> distrusted;
-  auto fetched = FetchChecked(setup.clients, 0, *round, setup.TrustedFor(*round), distrusted,
+  auto fetched = FetchChecked(setup.clients, 0, round, setup.TrustedFor(round), distrusted,
                               [](const std::string&) {});
   if (const auto* failure = std::get_if<FetchFailure>(&fetched)) {
     const bool invalid = failure->kind == FetchFailure::Kind::kInvalidProof;
@@ -113,7 +107,7 @@ ExitCode CatchUp(const Context& context, const OnlineSetup& setup, const LastCon
   InquiryResult result = ResultOfOneRound(
       std::make_shared<CheckedBundle>(std::move(std::get<FetchedBundle>(fetched).bundle)));
   result.Demand(DemandOf(result.proof->query));
-  Remember(context, last, result, *round);
+  Remember(context, last.InPlaceOf(*open), result);
   return ExitCode::kOk;
 }
 

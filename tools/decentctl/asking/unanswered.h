@@ -8,18 +8,17 @@
 namespace decentd {
 
 // Stores a delivered answer or a held call as the last conversation. Otherwise the question stays
-// unanswered. `sent`: its last round.
-void Remember(const Context& context, const LastConversation& last, const InquiryResult& result,
-              const RoundId& sent);
+// unanswered.
+void Remember(const Context& context, const LastConversation& last, const InquiryResult& result);
 
 // Makes it the last turn of the conversation, and tells the person so. `roster`: of its round.
 // `before`: the receivers of the conversation that the question has followed.
 void RememberStopped(const Context& context, const LastConversation& last, const Roster& roster,
                      const std::optional<Audience>& before, const StoppedTurn& turn);
 
-// Waits for the round of the unanswered question, and remembers its answer. kOk also if the round
+// Waits for the round of the open question, if any, and remembers its answer. kOk also if the round
 // has none. After an error, a later call can still get the answer.
-ExitCode CatchUp(const Context& context, const OnlineSetup& setup, const LastConversation& last,
+ExitCode CatchUp(const Context& context, OnlineSetup& setup, const LastConversation& last,
                  absl::Time deadline);
 
 }  // namespace decentd

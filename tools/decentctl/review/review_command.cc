@@ -6,7 +6,6 @@
 
 #include "node/base/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
-#include "tools/decentctl/asking/conversation.h"
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/council_choice.h"
@@ -195,13 +194,6 @@ ExitCode SetMembers(const Context& context, Arguments given) {
   return ExitCode::kOk;
 }
 
-// If such a review fails, a script's `check` must not take the conversation before it.
-bool BeginsConversation(const Arguments& given) {
-  const bool only_notes =
-      !given.set_members.empty() || !given.dismiss.empty() || !given.undismiss.empty();
-  return !only_notes && !given.pre_push && !IsStartedByGit();
-}
-
 bool HasPathMark(const CLI::App& command) {
   return std::ranges::count(command.remaining(), "--") > 0;
 }
@@ -341,7 +333,6 @@ void AddReviewCommand(CLI::App& app, Context& context) {
     if (options->pre_push && options->nodes.empty()) {
       options->config = SelectedClientFile(options->config);
     }
-    if (review::BeginsConversation(*options)) NoteBegunQuestion(*command, options.get());
     const absl::Status valid = review::CompleteSelection(*command, *options);
     if (!valid.ok()) return context.Fail(ExitCode::kUsage, valid);
     if (!options->set_members.empty()) return review::SetMembers(context, *options);

@@ -2,9 +2,8 @@
 
 #include <unistd.h>
 
-#include <algorithm>
-
 #include "node/config/files.h"
+#include "node/core/bytes.h"
 #include "node/core/limits.h"
 #include "node/proof/verify.h"
 #include "tools/decentctl/asking/conversation_files.h"
@@ -16,9 +15,21 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kUnansweredMark[] = ".bundle.unanswered", kChoiceMark[] = ".bundle.choice",
-               kUnsentMark[] = ".bundle.unsent", kTerminalMark[] = ".bundle.terminal";
-constexpr const char* kOldMarks[] = {kUnansweredMark, kChoiceMark, kUnsentMark, kTerminalMark};
+constexpr char kUnansweredMark[] = ".bundle.unanswered", kQuestionRecord[] = ".bundle.question";
+constexpr const char* kOldMarks[] = {kUnansweredMark, kQuestionRecord, ".bundle.choice",
+                                     ".bundle.unsent", ".bundle.terminal"};
+
+// Both versions of the record begin with the same fields.
+std::string RoundOfRecord(const std::string& file) {
+  constexpr std::string_view kRecordStart = "decentd last question 1\n";
+  constexpr size_t kFlagsOfRecord = 5;
+  const std::string bytes = ReadFileBytes(file, 1 << 20).value_or("");
+  ByteReader in(bytes);
+  in.Raw(kRecordStart.size());
+  in.String();  // the session
+  in.Raw(kFlagsOfRecord);
+  return std::string(in.String());
+}
 
 // Its name depends on the roster's absolute path. After a move, only its proof identifies it.
 fs::path FindSingleConversation(const fs::path& all, const PublicKey& client,
@@ -39,25 +50,11 @@ fs::path FindSingleConversation(const fs::path& all, const PublicKey& client,
 
 }  // namespace
 
-std::optional<LastQuestion> QuestionOfMarks(const std::string& stem, const std::string& asker) {
-  const auto is_marked = [&](const char* mark) { return up::Exists(stem + mark); };
-  if (up::Exists(stem + kQuestionEnding) && std::ranges::none_of(kOldMarks, is_marked)) {
-    return std::nullopt;
-  }
-  LastQuestion last;
-  last.is_unanswered = up::Exists(stem + kUnansweredMark);
-  const auto round = Digest::FromHex(ReadTextFile(stem + kUnansweredMark).value_or(""));
-  if (round) last.round = {*round};
-  last.choice = ReadTextFile(stem + kChoiceMark).value_or("");
-  if (last.choice.empty() && up::Exists(stem + kChoiceMark)) last.choice = kUnknownChoice;
-  const bool is_unsent = up::Exists(stem + kUnsentMark);
-  // Only the latest place has named its terminal.
-  const bool is_own =
-      !stem.ends_with(kLatestPlace) || ReadTextFile(stem + kTerminalMark).value_or("") == asker;
-  last.of_round = {.is_known = is_own && !is_unsent, .is_last = !is_unsent};
-  last.stored = last.of_round;
-  if (last.is_unanswered || !last.choice.empty()) last.stored = {false, false};
-  return last;
+std::optional<RoundId> OpenRoundOfMarks(const std::string& stem) {
+  const std::optional<Digest> round = Digest::FromHex(
+      ReadTextFile(stem + kUnansweredMark).value_or(RoundOfRecord(stem + kQuestionRecord)));
+  if (!round) return std::nullopt;
+  return RoundId{*round};
 }
 
 void RemoveMarks(const std::string& stem) {
@@ -70,16 +67,11 @@ void AdoptSingleConversation(const fs::path& folder, const PublicKey& client,
       setup.roster ? FindSingleConversation(folder.parent_path(), client, setup) : folder;
   std::error_code ignored;
   // The conversation moves last, so that an interrupted move is repeated.
-  for (const char* ending :
-       {kUnsentMark, kUnansweredMark, kChoiceMark, kQuestionEnding, kConversationEnding}) {
+  for (const char* ending : {kUnansweredMark, kQuestionRecord, kConversationEnding}) {
     if (!up::Exists(old + ending) || !MakeFolders(folder).ok()) continue;
     fs::rename(old + ending, (folder / kLatestPlace).string() + ending, ignored);
   }
-}
-
-std::string StemOfSingleConversation(const fs::path& entry) {
-  if (entry.extension() != kConversationEnding) return "";
-  return entry.parent_path() / entry.stem();
+  RemoveMarks(old);
 }
 
 }  // namespace decentd

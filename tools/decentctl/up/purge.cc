@@ -138,6 +138,7 @@ absl::Status DeleteWhole(const fs::path& path) {
 // Only the client's files lead to the conversations, and only CompleteFile marks the folder as a
 // council. They therefore stay until the files before them are gone.
 absl::Status DeleteCouncil(const fs::path& folder) {
+  ForgetQuestions();  // the log names the council's models
   absl::Status status = DeleteWhole(ConversationsOf(folder));
   if (status.ok() && LastFolder() == folder) {
     status = DeleteWhole(LocalClientLink(ProcessEnvironment()));

@@ -1,0 +1,113 @@
+// The rules by which `ask --continue` and `check` use a conversation without a confirmation.
+#include "tools/decentctl/asking/question_log.h"
+
+#include <gtest/gtest.h>
+
+namespace decentd {
+namespace {
+
+const MemberList kAlice = {{"alice", "llama"}};
+const MemberList kAliceAndBob = {{"alice", "llama"}, {"bob", "gpt"}};
+constexpr ProcessKey kShell{1, 10}, kScript{2, 20};
+
+class NotedQuestions : public testing::Test {
+ protected:
+  CommandOrigin NewCommand(const std::string& session, ProcessKey parent = kShell) {
+    ++last_id_;
+    return {session, parent, {100, last_id_}};
+  }
+  // The stored answer of the session "own" is that of its last question with `is_answered`.
+  void Ask(const CommandOrigin& origin, const MemberList& receivers, bool is_answered = true,
+           const std::string& council = "home") {
+    NotedQuestion question{origin.self.pid, origin, council, receivers};
+    if (is_answered) question.answer = Sha256(std::to_string(question.id));
+    if (is_answered && origin.session == "own") found_ = {council, *question.answer, receivers};
+    AddQuestion(question, log_);
+    log_ = DecodeQuestionLog(EncodeQuestionLog(log_));
+  }
+  Doubt DoubtOf(const CommandOrigin& origin) const {
+    return DoubtAbout(found_, QuestionsBefore(log_, origin.self.pid, origin), origin);
+  }
+
+  uint64_t last_id_ = 1000;
+  QuestionLog log_;
+  FoundAnswer found_;
+};
+
+TEST_F(NotedQuestions, OnlyTheParentOfTheSessionsLastQuestionHasNoDoubt) {
+  Ask(NewCommand("own"), kAlice);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+  EXPECT_EQ(DoubtOf(NewCommand("own", kScript)), Doubt::kOtherParent);
+  EXPECT_EQ(DoubtOf(NewCommand("own", {kShell.start + 1, kShell.pid})), Doubt::kOtherParent);
+  EXPECT_EQ(DoubtOf(NewCommand("new")), Doubt::kNoQuestion);
+  Ask(NewCommand("own", kScript), kAlice);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kOtherParent);
+}
+
+TEST_F(NotedQuestions, AnUnknownSessionHasNoQuestion) {
+  Ask(NewCommand(""), kAlice);
+  found_ = {"home", *log_.back().answer, kAlice};
+  EXPECT_EQ(DoubtOf(NewCommand("")), Doubt::kNoQuestion);
+}
+
+TEST_F(NotedQuestions, TheStoredConversationMustBeTheLastQuestions) {
+  Ask(NewCommand("own"), kAlice);
+  Ask(NewCommand("own"), kAlice, /*is_answered=*/false);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNoAnswer);
+  Ask(NewCommand("own"), kAlice);
+  found_.digest = Sha256("another conversation");
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNoAnswer);
+}
+
+TEST_F(NotedQuestions, EachLaterQuestionNeedsAllReceivers) {
+  for (const MemberList& narrower : {kAlice, {}, {{"alice", "llama"}, {"bob", "qwen"}}}) {
+    Ask(NewCommand("own"), kAliceAndBob);
+    Ask(NewCommand("other"), kAliceAndBob, /*is_answered=*/false);
+    EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+    Ask(NewCommand("other"), narrower);
+    Ask(NewCommand("other"), kAliceAndBob);
+    EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerQuestion);
+  }
+  Ask(NewCommand("own"), kAlice);
+  Ask(NewCommand("other"), kAliceAndBob, /*is_answered=*/true, "work");
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerQuestion);
+}
+
+TEST_F(NotedQuestions, AShellThatBecomesItsLastCommandRemainsTheParent) {
+  Ask(NewCommand("own", kScript), kAlice);
+  const CommandOrigin replaced{"own", kShell, kScript};
+  EXPECT_EQ(DoubtOf(replaced), Doubt::kNone);
+  Ask(replaced, kAlice);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kOtherParent);
+}
+
+TEST_F(NotedQuestions, APipelineKeepsItsOrder) {
+  Ask(NewCommand("own"), kAliceAndBob);
+  const CommandOrigin first = NewCommand("own"), second = NewCommand("own");
+  Ask(second, {}, /*is_answered=*/false);
+  EXPECT_EQ(DoubtOf(first), Doubt::kNone);
+  Ask(first, kAlice);
+  EXPECT_EQ(DoubtOf(second), Doubt::kNone);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNoAnswer);
+}
+
+TEST_F(NotedQuestions, AFullLogForgetsTheOldestQuestion) {
+  Ask(NewCommand("own"), kAlice);
+  while (log_.size() < kMaxNotedQuestions)
+    AddQuestion({1, NewCommand("other"), "home", kAlice}, log_);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+  Ask(NewCommand("other"), kAlice);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNoQuestion);
+}
+
+TEST_F(NotedQuestions, ACutLogIsEmpty) {
+  Ask(NewCommand("own"), kAlice);
+  Ask(NewCommand("own"), kAlice);
+  const std::string whole = EncodeQuestionLog(log_);
+  for (size_t size = 0; size < whole.size(); ++size) {
+    EXPECT_TRUE(DecodeQuestionLog(whole.substr(0, size)).empty()) << size;
+  }
+}
+
+}  // namespace
+}  // namespace decentd

@@ -1,0 +1,65 @@
+// The user's latest questions, without their text, and the rules by which `ask --continue` and
+// `check` use a conversation without a confirmation (ADR 26). Pure.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/core/message.h"
+#include "node/questions/asking/choice.h"
+
+namespace decentd {
+
+// A process of one machine and boot. The order is that of their starts.
+struct ProcessKey {
+  uint64_t start = 0, pid = 0;
+  auto operator<=>(const ProcessKey&) const = default;
+};
+
+// Where a command runs.
+struct CommandOrigin {
+  std::string session{};  // empty if it is unknown
+  ProcessKey parent{}, self{};
+};
+
+// An `ask`, a `review` or a `check --answer-file`.
+struct NotedQuestion {
+  uint64_t id = 0;
+  CommandOrigin origin{};
+  std::string council{};           // empty until the receivers are known
+  MemberList receivers{};          // empty until they are known
+  std::optional<RoundId> round{};  // a later command can fetch the answer from it
+  std::optional<Digest> answer{};  // of the stored conversation, without its checks
+};
+
+using QuestionLog = std::vector<NotedQuestion>;  // the oldest one comes first
+inline constexpr size_t kMaxNotedQuestions = 500;
+
+// The reason why a person must confirm a conversation.
+enum class Doubt : uint8_t { kNone, kNoQuestion, kOtherParent, kNoAnswer, kNarrowerQuestion };
+
+// Also drops the oldest question of a full log.
+void AddQuestion(NotedQuestion question, QuestionLog& log);
+// The questions that precede a command. `id`: of the command's own question, if it has one.
+std::span<const NotedQuestion> QuestionsBefore(const QuestionLog& log, uint64_t id,
+                                               const CommandOrigin& origin);
+
+// A stored conversation that a command wants to use.
+struct FoundAnswer {
+  std::string council;
+  Digest digest;  // as NotedQuestion::answer
+  MemberList receivers;
+};
+Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
+                 const CommandOrigin& origin);
+
+std::string EncodeQuestionLog(const QuestionLog& log);
+// A damaged log is empty, so each conversation then needs a confirmation.
+QuestionLog DecodeQuestionLog(std::string_view bytes);
+
+}  // namespace decentd
