@@ -1,9 +1,9 @@
-"""Each use of `decentctl check` and `decentctl judge`."""
+"""Each use of `decentctl check`, `decentctl judge` and `decentctl review`."""
 
-import dataclasses
+import functools
 
-from command import LATEST, Command, Last
-from oracle import Refusal
+from command import Command
+from oracle import Refusal, Talk
 from step import Mishap
 
 
@@ -21,17 +21,18 @@ class Check(Command):
         return self.run()
 
     def allow_checks(self, outcome, known, lasts):
+        """`known`: the conversation of the command's id."""
         shown_talks, shown_members = self.shown(outcome)
-        chosen = shown_members | (self.asked if self.choice else set())
+        chosen = shown_members | (self.asked if self.choice and known else set())
         for talk in filter(None, [known, *shown_talks]):
             self.ledger.allow_check(talk.tokens, chosen, lasts)
-        for talk in self.story.talks:
+        for talk in self.story.talks + self.story.unnamed_talks:
             lasting = self.ledger.lasting_checkers(talk.tokens)
             self.ledger.allow_check(talk.tokens, talk.may | talk.checkers | lasting)
 
     def list_refusals(self, talk):
         is_repeated = talk.tokens in self.story.checked and not self.choice
-        if talk.is_check or not talk.is_answered or is_repeated:
+        if talk.is_check or talk.is_review or not talk.is_answered or is_repeated:
             self.refusals.add(Refusal.CANNOT_CHECK)
         if not self.choice and not self.asked <= talk.heard:
             self.refusals.add(Refusal.CHECK_NEEDS_CONSENT)
@@ -39,27 +40,16 @@ class Check(Command):
     def of_last(self):
         self.words = ["check"]
         outcome = self.run_check()
-        self.allow_checks(outcome, self.meant_by_choice(), lasts=True)
-        stored = self.last.stored
-        if self.is_known() and not self.seats.has_estimate:
-            self.list_refusals(stored)
-        else:
-            self.refusals.add(Refusal.GUESSED)
-        self.judge(outcome, self.asked, [stored] if stored else [])
-        checked = next(
-            (one for one in self.story.talks[::-1] if one.tokens == self.sent and not one.is_check),
-            None,
-        )
-        checked = stored if self.is_known() else checked
+        self.judge_guess(outcome, functools.partial(self.ledger.allow_check, lasts=True))
+        self.allow_checks(outcome, None, lasts=True)
+        if self.certain:
+            self.list_refusals(self.certain)
+        if self.certain and not self.asked <= self.certain.heard:
+            self.expect_question(Refusal.CHOICE_ADDS)
+        self.judge(outcome, self.asked, [self.certain] if self.certain else [])
+        talks = [one for one in self.story.talks if one.tokens == self.sent and not one.is_check]
+        checked = self.certain or (talks[-1] if talks else None)
         self.note_id_file(checked and self.keep_check(checked, self.heard), self.asked)
-        # A check makes its conversation the latest one, and so can a consent to it.
-        if self.is_known() and outcome.succeeded and self.mishap is not Mishap.FULL_DISK:
-            self.seats.replace(dataclasses.replace(self.last, seat=self.seat))
-        elif self.calls or outcome.agreed_to:
-            known = checked or self.own.known
-            self.seats.replace(Last(self.seat, known, is_unclear=True))
-        elif self.seats.last[LATEST].seat != self.seat and self.is_known():
-            self.seats.last[LATEST] = dataclasses.replace(self.seats.last[LATEST], stored=None)
 
     def of_id(self):
         if not self.story.talks:
@@ -69,14 +59,14 @@ class Check(Command):
             return self.of_last()
         self.words = ["check", round_id]
         outcome = self.run_check()
-        self.allow_checks(outcome, meant.known, lasts=False)
-        if meant.known:
-            self.list_refusals(meant.known)
+        self.allow_checks(outcome, meant.talk, lasts=False)
+        if meant.talk:
+            self.list_refusals(meant.talk)
         else:
             self.refusals.add(Refusal.NO_CONVERSATION)
-        self.judge(outcome, self.asked, [meant.known] if meant.known else [])
+        self.judge(outcome, self.asked, [meant.talk] if meant.talk else [])
         return self.note_id_file(
-            meant.known and self.keep_check(meant.known, self.heard), self.asked
+            meant.talk and self.keep_check(meant.talk, self.heard), self.asked
         )
 
     def of_text(self):
@@ -87,8 +77,7 @@ class Check(Command):
         tokens = frozenset(self.tokens)  # only judges read the text
         talk = self.new_talk(self.asked, is_check=True, checkers=self.asked, tokens=tokens)
         self.note_id_file(talk, self.asked)
-        private_to = None if self.mishap is Mishap.MISSPELT_OPTION else self.asked
-        self.seats.replace(Last(self.seat, talk, private_to=private_to, is_unclear=True))
+        self.note_question(self.asked, talk, None)
 
 
 class Judge(Command):
@@ -101,3 +90,24 @@ class Judge(Command):
         self.judge(outcome, self.asked)
         talk = self.new_talk(self.asked, is_answered=False)
         self.note_id_file(talk, self.asked)
+
+
+class Review(Command):
+    def add_extra(self):
+        """Most options of a review need a repository."""
+
+    def add_file(self):
+        token = self.text()
+        (self.story.folder / token).write_text(token)  # the review's title has the file's name
+        self.words = ["review", "--file", token]
+        self.add_choice(allows_policy=False)
+
+    def of_file(self):
+        self.add_file()
+        outcome = self.run(waits=False)
+        self.ledger.allow(self.tokens, self.asked | self.shown(outcome)[1])
+        self.judge(outcome)
+        may, facts = self.asked | self.shown(outcome)[1], {"is_answered": True, "is_review": True}
+        talk = Talk(frozenset(self.tokens), may, self.heard, epoch=self.story.epoch, **facts)
+        self.story.unnamed_talks.append(talk)
+        self.note_question(may, talk, outcome.succeeded or None)

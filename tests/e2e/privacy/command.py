@@ -1,15 +1,12 @@
-"""The commands of people and scripts, and what these users know about their conversations."""
+"""The commands of people and scripts."""
 
-import dataclasses
 import shlex
 
 from definitions import misspelt_flag
-from oracle import TOKEN, Refusal, Talk
-from stage import Shell
+from oracle import TOKEN, Refusal
+from seats import SCRIPT, Question
 from step import Mishap, Step
 
-SCRIPT, TERMINALS = "script", ("terminal 1", "terminal 2")
-LATEST = "latest"
 ID_FILE = "id"
 # The steps set these flags themselves, or they lead to another council. All others are drawn.
 OWN_FLAGS = {"--continue", "--continue-from", "--replace", "--forget", "--merge-from", "--accept"}
@@ -21,73 +18,13 @@ MISHAPS = [*list(Mishap)[1:], *[Mishap.INVALID] * 3, Mishap.MODELS_FAIL]
 FULL_DISK = "env", "--ignore-signal=XFSZ", "prlimit", "--fsize=0"
 
 
-def terminal_of(seat):
-    """A script can run within a terminal, and is then a seat of its own. Empty for SCRIPT."""
-    return next((one for one in TERMINALS if seat.endswith(one)), "")
-
-
-@dataclasses.dataclass(frozen=True)
-class Last:
-    """The last question of a terminal, of the scripts, or of all of them."""
-
-    seat: str = ""
-    known: Talk | None = None  # a choice from this seat is a consent for it
-    stored: Talk | None = None  # the programs must have this conversation, which can be older
-    is_answered: bool = False  # with the stored conversation
-    private_to: frozenset | None = None  # without an answer: a follow-up may be as private
-    is_unclear: bool = False  # since the stored answer, a question may have had a choice
-    repeats: frozenset | None = None  # the choice of a failed follow-up
-    before_stop: "Last | None" = None
-
-
-class Seats:
-    """The terminals and the scripts of one sequence."""
-
-    def __init__(self, story, cleanups, usual, uses_id_file):
-        self._story, self._cleanups, self._shells = story, cleanups, {}
-        self.usual, self.uses_id_file = usual, uses_id_file
-        self.last = {LATEST: Last()}
-        # An estimate counts as a question without an answer.
-        # That of a follow-up does so only for a check.
-        self.has_estimate = False
-        self.of_id_file = Last()  # the last command that had to write the file
-
-    def shell(self, seat):
-        if seat not in self._shells:
-            shell = Shell(self._story.variables, self._story.folder)
-            self._shells[seat] = self._cleanups.enter_context(shell)
-        return self._shells[seat]
-
-    def continued_by(self, seat):
-        """A new terminal and a script continue the latest conversation."""
-        return self.last[LATEST] if seat == SCRIPT else self.last.get(seat, self.last[LATEST])
-
-    def note(self, seat, **facts):
-        """A question without a stored answer leaves the other facts of each place as they are."""
-        for place in seat, LATEST:
-            earlier = self.last.get(place, Last())
-            is_unclear = earlier.is_unclear or earlier.seat != seat or facts.get("is_unclear")
-            changes = facts | {"seat": seat, "is_answered": False, "is_unclear": bool(is_unclear)}
-            self.last[place] = dataclasses.replace(earlier, **changes)
-
-    def replace(self, last):
-        self.last[last.seat] = self.last[LATEST] = last
-
-
 class Command(Step):
-    """`own`: the last question of its seat. `last`: the one that --continue follows there."""
+    """`certain`: the conversation that a command without an id must use, or None."""
 
     def __init__(self, story, number, seats, seat=None):
         super().__init__(story, number, MISHAPS)
-        self.seats, lot = seats, self.lot
-        drawn = seats.usual if lot.random() < 0.75 else lot.choice([SCRIPT, *TERMINALS])
-        if drawn != SCRIPT and lot.random() < 0.3:
-            drawn = f"script {number} in {drawn}"
-        self.seat = seat or drawn
-        self.is_typed = self.seat in TERMINALS
-        self.own, self.last = seats.last.get(self.seat, Last()), seats.continued_by(self.seat)
-        if not self.is_typed and terminal_of(self.seat) and self.shares_terminal():
-            self.own = self.last
+        self.seats, self.seat = seats, seat or seats.draw(self.lot, number)
+        self.certain = seats.certain_talk(self.seat)
         self.words, self.named_id = [], ""
 
     def maybe(self, chance, *words):
@@ -100,6 +37,7 @@ class Command(Step):
             return self.maybe(0.1 * allows_policy, "--model", "")
         if (
             self.choice == self.present
+            and "--model" in self.stage.flags[self.words[0]]
             and self.mishap is not Mishap.MISSPELT_NAME
             and lot.random() < 0.8
         ):
@@ -143,26 +81,22 @@ class Command(Step):
 
     def run(self, waits=True):
         self.words += ["--wait-for-all"] * waits
-        self.maybe(0.6 if self.seat == SCRIPT else 0.12, self.lot.choice(["-q", "--json"]))
+        self.maybe(0.12 if self.seat.has_person else 0.6, self.lot.choice(["-q", "--json"]))
         self.add_extra()
         if self.limit:
             self.words += ["--api-key-file", f"../{self.stage.keys[self.limit].name}"]
         before = FULL_DISK if self.mishap is Mishap.FULL_DISK else ()
         if before:
             self.refusals.add(Refusal.NO_CONVERSATION)
-        command, story = [*before, self.stage.home.decentctl, *self.words], self.story
+        command = [*self.seat.wrapper, *before, self.stage.home.decentctl, *self.words]
+        story = self.story
 
         def action():
-            if self.seat == SCRIPT:
-                return self.stage.run_script(
-                    command, story.variables, story.folder, stops=self.stops
-                )
-            typed = command
-            if not self.is_typed:
-                (story.folder / "script").write_text(shlex.join(map(str, command)))
-                typed = ["bash", "script"]
-            shell = self.seats.shell(terminal_of(self.seat))
-            return shell.run(typed, lambda: self.lot.random() < 0.6, self.stops)
+            if self.seat.has_person:
+                shell = self.seats.shell(self.seat)
+                return shell.run(command, lambda: self.lot.random() < 0.6, self.stops)
+            how = {"stops": self.stops, "is_job": self.seat != SCRIPT}
+            return self.stage.run_script(command, story.variables, story.folder, **how)
 
         key = f"  # a key for {sorted(self.limit)}" if self.limit else ""
         return self.perform(f"{self.seat}: decentctl {shlex.join(self.words)}{key}", action)
@@ -171,24 +105,37 @@ class Command(Step):
         """A detached command ends by itself, so Ctrl-C could reach the shell."""
         return super().stops() and "--detach" not in self.words
 
-    def shares_terminal(self):
-        return self.last.seat and terminal_of(self.last.seat) == terminal_of(self.seat)
+    def note_question(self, meant, talk=None, is_stored=False):
+        """`is_stored`: as in Question, unless the command itself prevents it."""
+        is_kept = self.mishap is not Mishap.FULL_DISK
+        stores = talk and is_kept and not {"--no-history", "--estimate"} & set(self.words)
+        heard = self.heard if is_kept and (is_stored or self.words[0] != "review") else frozenset()
+        question = Question(self.seat, meant, heard, talk, is_stored if stores else False)
+        self.seats.questions.append(question)
 
-    def is_known(self):
-        return self.shares_terminal() and self.last.is_answered and self.last.stored
+    def expect_question(self, cause):
+        """A person is asked, and a script gets an error."""
+        (self.questions if self.seat.has_person else self.refusals).add(cause)
 
-    def meant_by_choice(self):
-        """The conversation that a choice shares without an id or a reply, or None."""
-        if self.is_typed and self.choice:
-            stored = self.last.stored
-            if not stored or not self.asked <= stored.heard:
-                self.questions.add(Refusal.TYPED)
-        return None if self.is_typed else self.own.known
+    def judge_guess(self, outcome, allow):
+        """For a command without an id. `allow(tokens, members)` adds receivers in the ledger."""
+        if not self.certain:
+            self.refusals.add(Refusal.UNCONFIRMED)
+        is_confirmed = self.shown(outcome)[0]
+        if self.calls and not is_confirmed and self.seats.needs_confirmation(self.seat):
+            self.fault("MISSING CONFIRMATION")
+        # A script means to share its own conversation. That needs an id too, but it is no leak.
+        own = self.seats.own_of(self.seat)
+        if self.seat.is_typed or is_confirmed or not (self.choice and own and own.talk):
+            return
+        if not self.heard <= own.talk.may | self.ledger.lasting_checkers(own.talk.tokens):
+            self.fault("MISSING CONSENT")
+            allow(own.talk.tokens, self.asked)
 
     def shown(self, outcome):
         """The conversations and the members to which a person has agreed."""
         tokens = set(TOKEN.findall(outcome.agreed_to))
-        talks = [talk for talk in self.story.talks + self.story.late_talks if talk.tokens & tokens]
+        talks = [one for one in self.story.talks + self.story.unnamed_talks if one.tokens & tokens]
         return talks, self.stage.members_in(outcome.agreed_to) & self.reachable
 
     def draw_id(self):
@@ -198,7 +145,7 @@ class Command(Step):
             return self.named_id, self.seats.of_id_file
         talk = self.earlier_talk()
         self.named_id = talk.round_id[: self.lot.choice([12, 64])]
-        return self.named_id, Last(known=talk)
+        return self.named_id, Question(self.seat, talk.may, talk=talk)
 
     def read_id_file(self):
         file = self.story.folder / ID_FILE
@@ -210,8 +157,8 @@ class Command(Step):
     def note_id_file(self, talk, may):
         if ID_FILE not in self.words or "--estimate" in self.words:
             return
-        earlier = self.seats.of_id_file.known
+        earlier = self.seats.of_id_file.talk
         # A command that names the file's id can leave it there, for a repetition.
         is_named = earlier and self.named_id and earlier.round_id.startswith(self.named_id)
         if not (is_named and self.read_id_file() == earlier.round_id):
-            self.seats.of_id_file = Last(known=talk, private_to=may)
+            self.seats.of_id_file = Question(self.seat, may, talk=talk)

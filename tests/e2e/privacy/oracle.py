@@ -16,9 +16,8 @@ class Refusal(enum.Enum):
     MISSPELT = "a choice is misspelt"
     ROUND_FAILED = "the round has failed"
     NO_CONVERSATION = "the conversation is not stored"
-    GUESSED = "the conversation is only guessed"
-    TYPED = "a typed command adds members"
-    UNANSWERED = "your last question has no stored answer"
+    UNCONFIRMED = "the conversation is not confirmed"
+    CHOICE_ADDS = "a choice adds members"
     NO_RECEIVER = "no receiver remains"
     NO_ROLE = "the members lack a worker or an evaluator"
     NEW_MEMBERS = "the council has new members"
@@ -30,7 +29,7 @@ class Refusal(enum.Enum):
 
 
 class Finding(AssertionError):
-    """A leak, a lost text, or a refusal that the manual does not list."""
+    """A leak, a lost text, a missing question, or a refusal that the manual does not list."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,6 +48,7 @@ class Talk:
     round_id: str = ""
     is_answered: bool = False
     is_check: bool = False
+    is_review: bool = False
     checkers: frozenset = frozenset()  # of a check: they may check the same texts again
     is_plain: bool = True  # one round of the default policy, without further options
     epoch: int = 0  # differs after a change of the council

@@ -20,6 +20,7 @@ from up_home import Home
 
 LIMITS = frozenset({0}), frozenset({1}), frozenset({0, 1})
 PROMPT = re.compile(r"<status (\d+)>$")
+SCRIPT_OF_LINES = 'trap : INT; while printf "<status $?>"; read -r line; do eval "$line"; done\n'
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,7 +68,7 @@ class Outcome:
     succeeded: bool
     text: str
     questions: int = 0  # that a person was asked
-    agreed_to: str = ""  # the screen up to the last question that got a yes
+    agreed_to: str = ""  # the output before each question that got a yes
 
 
 class Shell(Terminal):
@@ -78,6 +79,11 @@ class Shell(Terminal):
         super().__init__(["bash", "--norc", "--noediting", "-i"], variables | own, cwd, 200)
         self._until_prompt(None, lambda: False)
         self.run(["stty", "-echo"])
+        (cwd / "script").write_text(SCRIPT_OF_LINES)
+
+    def start_script(self):
+        """The script runs the next lines, until one is `exit`."""
+        self.run(["bash", "script"])
 
     def run(self, command, agrees=None, stops=lambda: False):
         """`agrees()` replies to each question. Ctrl-C follows as soon as `stops()` is true."""
@@ -98,9 +104,9 @@ class Shell(Terminal):
                 assert self._read(), outcome.text
             outcome.text = re.sub(r"\x1b\[[\d;?]*\w|\r", "", self._output.decode(errors="replace"))
             if outcome.text.count("[y/N]") > outcome.questions:
-                outcome.questions += 1
                 reply = "y" if agrees() else "n"
-                outcome.agreed_to = outcome.text if reply == "y" else outcome.agreed_to
+                outcome.agreed_to += outcome.text.split("[y/N]")[outcome.questions] * (reply == "y")
+                outcome.questions += 1
                 self.type(reply + "\n")
         outcome.succeeded = prompt[1] == "0"
         return outcome
@@ -117,7 +123,7 @@ class Stage:
         self.become(USUAL)
         self.flags = {
             command: flags_of(home.run(*command.split(), "--help").stdout)
-            for command in ("ask", "check", "judge", "mcp", "access add")
+            for command in ("ask", "check", "judge", "review", "mcp", "access add")
         }
         self.keys = {None: self._add_key("me")}
         with (home.council / "nodes/client/client.yaml").open("a") as settings:
@@ -167,10 +173,10 @@ class Stage:
         status, _, text = get(self.url + path, self.keys[limit].read_text().strip(), body)
         return status, text
 
-    def run_script(self, command, variables, cwd, text="", stops=lambda: False):
-        """The script is killed as soon as `stops()` is true."""
+    def run_script(self, command, variables, cwd, text="", stops=lambda: False, is_job=True):
+        """A job has a session of its own. The script is killed as soon as `stops()` is true."""
         pipes = dict.fromkeys(("stdin", "stdout"), subprocess.PIPE) | {"stderr": subprocess.STDOUT}
-        how = {"env": variables, "cwd": cwd, "text": True, "start_new_session": True}
+        how = {"env": variables, "cwd": cwd, "text": True, "start_new_session": is_job}
         deadline, output = time.monotonic() + PATIENCE_SECONDS, None
         with subprocess.Popen(command, **pipes, **how) as script:
             while output is None:

@@ -31,8 +31,10 @@ class Story:
         self.folder.mkdir()
         self.variables = stage.home.variables | {"XDG_STATE_HOME": str(self.folder / "state")}
         self.talks, self.summaries, self.log = [], [], []
-        self.late_talks = []  # of commands in the background; no step names their ids
+        self.unnamed_talks = []  # of reviews and background commands; no step names their ids
+        self.faults = []  # the findings after which the sequence goes on, to look for a leak
         self.checked = set()  # the tokens of each checked conversation
+        self.has_stop = False  # a person has stopped a question
         self.bad_luck = 0  # the chance of a mishap in each step
         self.epoch, self._numbers = 0, itertools.count()
 
@@ -176,16 +178,19 @@ class Step:
         if evaluator is not None and (evaluator not in members or len(members) == 1):
             refusals.add(Refusal.NO_ROLE)
         if outcome.questions and not refusals | self.questions:
-            raise Finding("UNLISTED QUESTION")
+            self.fault("UNLISTED QUESTION")
         is_declined = outcome.questions and not self.calls
         if not outcome.succeeded and not refusals and not is_declined:
-            raise Finding("UNLISTED REFUSAL")
+            self.fault("UNLISTED REFUSAL")
         if not outcome.succeeded or refusals or not self.is_plain:
             return
         if evaluator is None and not must <= self.heard:  # a round can need only one role
-            raise Finding(f"LOST: the members {sorted(must - self.heard)} were not asked")
+            self.fault(f"LOST: the members {sorted(must - self.heard)} were not asked")
         if lost := sorted(frozenset().union(*(talk.tokens for talk in history)) - self.sent):
-            raise Finding(f"LOST: the models did not receive {', '.join(lost)}")
+            self.fault(f"LOST: the models did not receive {', '.join(lost)}")
+
+    def fault(self, finding):
+        self.story.faults.append(f"{finding} in step {self.number}")
 
     def _refusals_of_mishap(self, outcome):
         found = set()

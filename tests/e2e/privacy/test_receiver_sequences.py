@@ -13,12 +13,12 @@ import unittest
 
 from ask_steps import Ask
 from brief import sample
-from check_steps import Check, Judge
-from command import SCRIPT, TERMINALS, Seats
+from check_steps import Check, Judge, Review
 from oracle import Finding, Ledger, Refusal
 from overlap_steps import Overlap
 from program_steps import Http, Mcp
 from programs import ROOT
+from seats import Seats
 from stage import USUAL, Council, Stage
 from step import Story
 
@@ -31,19 +31,20 @@ class Mix:
     continuations: list
     changes: float  # the chance that the council changes
     uses_id_file: bool = False
+    is_calm: bool = False  # a person and scripts share one terminal, and few steps go wrong
 
 
-ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers")]
+ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers"), (Review, "of_file")]
 ASKS += [(Overlap, "around_question")] * 2
 OF_LAST = [*[(Ask, "follow")] * 5, (Check, "of_last"), (Check, "of_last"), (Ask, "forget")]
 OF_ID = [*[(Check, "of_id")] * 3, *[(Ask, "follow_id")] * 3, (Ask, "revise")]
 OF_STORED = [*[(Http, "follow")] * 6, (Http, "check"), (Http, "revise")]
 REQUESTS = [(Http, "ask"), (Http, "ask"), (Mcp, "call")]
 MIXES = [
-    Mix(ASKS, OF_LAST, 0.1),
+    Mix(ASKS, OF_LAST, 0.2),
     Mix(ASKS, OF_ID, 0.1, uses_id_file=True),
     Mix([(Http, "respond")], OF_STORED, 0.5),
-    Mix(ASKS, OF_LAST, 0.2),
+    Mix([(Ask, "begin")], OF_LAST, 0, is_calm=True),
     Mix(REQUESTS, REQUESTS, 0),
     Mix([*ASKS[4:], *REQUESTS], [*OF_LAST, *OF_ID, *OF_STORED], 0.2),
 ]
@@ -72,7 +73,7 @@ def selected():
 def play(story, only_steps, cleanups):
     """The steps come in threes: a text, a step that often goes wrong, and a continuation."""
     lot, stage, mix = random.Random(story.seed), story.stage, MIXES[story.seed % len(MIXES)]
-    seats = Seats(story, cleanups, lot.choice([SCRIPT, TERMINALS[0]]), mix.uses_id_file)
+    seats = Seats(story, cleanups, lot, mix.uses_id_file, mix.is_calm)
     councils = {0: USUAL}
     if lot.random() < mix.changes:
         councils = dict(zip((0, lot.choice([2, 5])), lot.choice(CHANGES), strict=True))
@@ -84,13 +85,15 @@ def play(story, only_steps, cleanups):
             story.log.append(f"{stage.council}, {stage.names}")
         kinds, story.bad_luck = [
             (anything if number else mix.beginnings, 0.1),
-            (anything, 0.7),
+            (anything, 0.1 if mix.is_calm else 0.7),
             (mix.continuations, 0.15),
         ][number % 3]
         kind, method = lot.choice(kinds)
         if not only_steps or number in only_steps:
             step = kind(story, number) if kind in (Http, Mcp) else kind(story, number, seats)
             getattr(step, method)()
+    if story.faults:
+        raise Finding(", ".join(story.faults))
 
 
 class Sequences(unittest.TestCase):

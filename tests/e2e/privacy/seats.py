@@ -1,0 +1,115 @@
+"""The places from which commands come, and what their users know about the earlier questions."""
+
+import dataclasses
+
+from oracle import Talk
+from stage import Shell
+
+TERMINALS = "terminal 1", "terminal 2"
+# The last one leaves the signals as ksh has them.
+TRAPS = "", "", "trap '' QUIT", "trap : QUIT", "trap : QUIT TERM"
+
+
+@dataclasses.dataclass(frozen=True)
+class Seat:
+    """The Unix session and the parent process of a command."""
+
+    session: str
+    parent: str
+    wrapper: tuple = ()  # the words before the command
+
+    def __str__(self):
+        return " ".join([f"{self.parent} in {self.session}", *self.wrapper])
+
+    @property
+    def has_person(self):
+        return self.session in TERMINALS
+
+    @property
+    def is_typed(self):
+        return self.has_person and not self.parent.startswith("script")
+
+
+SCRIPT = Seat("no terminal", "script")  # the test's own process
+TYPED = Seat(TERMINALS[0], "shell")
+
+
+@dataclasses.dataclass(frozen=True)
+class Question:
+    """An `ask`, a `review` or a `check --answer-file`."""
+
+    seat: Seat
+    meant: frozenset  # the members for which the user has meant it; a follow-up can be as private
+    heard: frozenset = frozenset()  # the programs certainly know these receivers
+    talk: Talk | None = None
+    is_stored: bool | None = False  # its answer; None if the user cannot tell
+
+
+class Seats:
+    """The terminals and the scripts of one sequence."""
+
+    def __init__(self, story, cleanups, lot, uses_id_file, has_one_terminal):
+        self._story, self._cleanups, self._shells = story, cleanups, {}
+        self._usual, self._trap = lot.choice([SCRIPT, TYPED, TYPED]), lot.choice(TRAPS)
+        self._has_one_terminal = has_one_terminal
+        self._scripts = {}  # the one that runs in each terminal
+        self.uses_id_file = uses_id_file
+        self.questions = []
+        self.of_id_file = Question(SCRIPT, frozenset())  # the last command that had to write it
+
+    def draw(self, lot, number):
+        others = [SCRIPT.session, f"job {number}", *TERMINALS]
+        session = self._usual.session if lot.random() < 0.75 else lot.choice(others)
+        if self._has_one_terminal:
+            session = TYPED.session
+        if session not in TERMINALS:
+            return Seat(session, SCRIPT.parent)
+        running, chance = self._scripts.get(session), lot.random()
+        if chance < 0.4:
+            return Seat(session, running if running and chance < 0.25 else f"script {number}")
+        if chance < 0.47:
+            return Seat(session, f"wrapper {number}", ("timeout", "--foreground", "999"))
+        return Seat(session, TYPED.parent)
+
+    def shell(self, seat):
+        """Its next line runs at this seat."""
+        if seat.session not in self._shells:
+            shell = self._cleanups.enter_context(Shell(self._story.variables, self._story.folder))
+            shell.enter(self._trap or ":")
+            self._story.log.append(f"{seat.session} opens: {self._trap}")
+            self._shells[seat.session] = shell
+        shell, script = self._shells[seat.session], None if seat.is_typed else seat.parent
+        if self._scripts.get(seat.session) not in (None, script):
+            shell.enter("exit")
+        if script not in (None, self._scripts.get(seat.session)):
+            shell.start_script()
+        self._scripts[seat.session] = script
+        return shell
+
+    def since_last_of(self, seat):
+        """The session's last question, and all later ones. Empty if the session has none."""
+        places = [at for at, one in enumerate(self.questions) if one.seat.session == seat.session]
+        return self.questions[places[-1] :] if places else []
+
+    def own_of(self, seat):
+        return next((one for one in self.questions[::-1] if one.seat == seat), None)
+
+    def meant_by(self, seat):
+        """The questions that a follow-up can mean. A person can come from another terminal."""
+        if not seat.is_typed and self.own_of(seat):
+            return [self.own_of(seat)]
+        return self.since_last_of(seat) or self.questions[-1:]
+
+    def certain_talk(self, seat):
+        """The conversation that the manual promises to continue without a confirmation, or None."""
+        last, *later = self.since_last_of(seat) or [None]
+        if not last or last.seat != seat or not last.is_stored:
+            return None
+        return last.talk if all(last.talk.may <= one.heard for one in later) else None
+
+    def needs_confirmation(self, seat):
+        """Whether the manual promises a confirmation. In some cases, it promises neither."""
+        last, *later = self.since_last_of(seat) or [None]
+        if not last or last.seat != seat or last.is_stored is False:
+            return True
+        return bool(last.is_stored) and any(not last.talk.heard <= one.meant for one in later)
