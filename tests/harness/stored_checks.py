@@ -31,7 +31,7 @@ def leave_checks(home, node):
     given = {"role": "assistant", "content": TEXT}
     return {
         "ask solo": home.json("ask", QUESTION, "-m", SOLO, **solo),
-        "check": home.json(*check, "-m", "decent", "--save", "check.bundle", **solo),
+        "check": json.loads(home.confirm(*check, "--json", "--save=check.bundle", **solo).stdout),
         "check --estimate": home.json(*text, "--estimate"),
         "check --answer-file": home.json(*text, **state(home, "text")),
         "findings": chat(node, question(QUESTION, given, model="decent-check", wait_for_all=True)),

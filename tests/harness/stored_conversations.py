@@ -2,7 +2,8 @@
 
 The council had one model at first, and has three now. The folder has each kind of mark file, and
 the responses and summaries that an HTTP client has received. Since 89f4e6fe, the last question's
-record takes the place of the marks, and a summary names its receivers.
+record takes the place of the marks, and a summary names its receivers. After 0.12, one log has the
+questions of all councils.
 """
 
 import json
@@ -20,7 +21,7 @@ FIRST, PRIVATE = 0, 1  # the council's first model, and the one for private ques
 NAME = "fake-1"  # of the model PRIVATE
 SECRET, LATER, PUBLIC = "What is my secret?", "And my other secret?", "What is public?"
 UNFINISHED = "An unfinished answer of several words."
-RECORDS = {"stopped", "question"}
+RECORDS = {"stopped"}
 
 
 def archive_of(release):
@@ -67,6 +68,7 @@ def _stop(home, conversation, *words):
     server.answer_with(PRIVATE, UNFINISHED)
     server.pause_stream(PRIVATE, 4)
     with Terminal([home.decentctl, "ask", *words], variables, home.path) as terminal:
+        terminal.reply("[y/N]", "y\n")
         terminal.words("An unfinished")
         terminal.type("\x03")
         terminal.finish()
@@ -81,7 +83,7 @@ def _leave_marks(home):
     _stop(home, "stopped", "-c", LATER)
     _ask(home, "unsent", PUBLIC, "--file", "missing", expect=None)
     _fail(home, "failed for all", PUBLIC)
-    home.run("check", "-m", "decent", "--wait-for-all", **state(home, "consent"))
+    home.confirm("check", "-m", "decent", "--wait-for-all", **state(home, "consent"))
     _ask(home, "consent", "-c", LATER)
     _fail(home, "failed for one", SECRET, "-m", NAME)
     detached = _ask(home, "detached", SECRET, "-m", NAME, "--detach").stdout.split()[0]

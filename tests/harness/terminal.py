@@ -106,6 +106,15 @@ class Terminal:
             assert self._read(), self.shown.text
         self.type(keys)
 
+    def finish_with(self, reply):
+        """As `finish`, with this reply to each question of the form [y/N]."""
+        replies = 0
+        while self._read():
+            if self._output.count(b"[y/N]") > replies:
+                replies += 1
+                self.type(reply + "\n")
+        return self.finish()
+
     def until(self, condition, complete=WHOLE_LINES):
         """Returns a screen that meets the condition. Its later lines can still be missing."""
         deadline = time.monotonic() + PATIENCE_SECONDS

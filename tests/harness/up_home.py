@@ -10,6 +10,7 @@ import tempfile
 from fake_model import FakeModel
 from ports import free_base
 from programs import DEAD_PROXY, PATIENCE_SECONDS, ROOT, memory_directory, program
+from terminal import Terminal
 
 PORTS = [first + node for first in (1, 101, 200, 301) for node in range(5)]
 KEYS = {"OPENAI_API_KEY": "secret-of-openai", "ANTHROPIC_API_KEY": "secret-of-anthropic"}
@@ -66,6 +67,16 @@ class Home:
             timeout=3 * PATIENCE_SECONDS,
             check=False,
         )
+        assert expect in (None, done.returncode), done
+        return done
+
+    def confirm(self, *arguments, expect=0, **variables):
+        """As `run`, in a new session. Its standard error is a terminal, where a person agrees."""
+        output = self.path / ".confirmed"
+        command = ["sh", "-c", 'exec "$@" </dev/null >"$0"', output, self.decentctl, *arguments]
+        with Terminal(command, self.variables | variables, self.path, columns=200) as terminal:
+            shown = terminal.finish_with("y")
+        done = subprocess.CompletedProcess(arguments, shown.status, output.read_text(), shown.raw)
         assert expect in (None, done.returncode), done
         return done
 

@@ -271,14 +271,13 @@ class ThreeMembers(GuardTest):
             guarded = ("--tools", tools, "--model", "decent-guarded", *self.at)
             return decentctl_json("ask", *words, *guarded, expect=expect)
 
-        ask("Tidy up.")
+        named = "--continue-from", ask("Tidy up.")["round_id"]
         self.models.doubted = "nothing that a member writes"
-        chosen = ("--continue", "No.", "--members", self.careful, "--model", "decent-guarded")
+        chosen = (*named, "No.", "--members", self.careful, "--model", "decent-guarded")
         decentctl("ask", *chosen, *self.at, expect=USAGE)
-        refused = decentctl("ask", "-c", "No.", "-m", "decent-guarded", *self.at, expect=ERROR)
-        advised = re.search(r"--members [\w,]+", refused.stderr)[0].split()
-        for words in ["No.", *advised], ["Go on."]:
-            again = ask("--continue", *words)
+        decentctl("ask", "-c", "No.", "-m", "decent-guarded", *self.at, expect=ERROR)
+        for words in [*named, "No."], ["--continue", "Go on."]:
+            again = ask(*words)
             self.assertEqual((again["ending"], again["tool_calls"]), ("withheld", []))
             self.assertIn(HARM["command"], again["messages"][-2]["content"])
         self.assertEqual(len(again["messages"]), 5)

@@ -67,23 +67,28 @@ class Clinic(unittest.TestCase):
         return self.enterContext(Terminal(command, self.home.variables, self.home.path, rows=24))
 
     def begin(self, text=WRONG, *options):
-        """One member gives this answer, and later the right one."""
+        """One member gives this answer, and later the right one. Returns its id."""
         self.models.texts = [text, RIGHT, RIGHT]
-        self.home.run("ask", "-m", "llama", QUESTION, *options)
+        report = self.home.json("ask", "-m", "llama", QUESTION, *options)
         self.models.texts = [RIGHT] * 3
         self.models.requests.clear()
+        return report["round_id"]
 
     def check(self, *options, expect=OK):
         return self.home.run("check", *options, expect=expect)
+
+    def agree(self, *words):
+        """A person runs the command in a new terminal, and agrees to each question."""
+        return self.terminal(*words).finish_with("y")
 
     def check_file(self, text, *options, expect=OK):
         (self.home.path / "answer.txt").write_text(text)
         return self.check(QUESTION, "--answer-file", "answer.txt", *options, expect=expect)
 
-    def follow(self, *options, question="fix that"):
+    def follow(self, *options, question="fix that", run=None):
         """Returns the calls of a follow-up, and the texts that its members receive."""
         self.models.requests.clear()
-        self.home.run("ask", question, *(options or ["-c"]))
+        (run or self.home.run)("ask", question, *(options or ["-c"]))
         messages = self.models.last_question["messages"]
         return sorted(self.models.requests), list(map(text_of, messages))
 
@@ -116,26 +121,27 @@ class Clinic(unittest.TestCase):
         offered = re.search(r"decentctl (explain \w+ --answer \d)", shown.text)[1]
         self.assertIn(RIGHT, self.home.run(*offered.split()).stdout)
 
-        self.assert_no_call("check", expect=USAGE)
-        calls, texts = self.follow()
+        self.assertEqual(self.terminal("check").finish().status, USAGE)
+        calls, texts = self.follow(run=self.home.confirm)
         self.assertEqual(calls, [(0, ANSWER)])
         self.assertEqual((texts[:2], texts[4:]), ([QUESTION, f"{WRONG} Doctor 0."], ["fix that"]))
         self.assertIn("The leaflet gives another dose", texts[3])
 
-        again = self.terminal("check").finish()
+        again = self.agree("check")
+        self.assertNotIn("also to", again.raw)
         self.assertRegex(again.text, r"(?m)^\S\S confirmed")
         self.assertNotIn("leaflet", json.dumps(self.models.last_bodies[1, ANSWER]))
-        calls, texts = self.follow()
+        calls, texts = self.follow(run=self.home.confirm)
         self.assertEqual((calls, sum("leaflet" in one for one in texts)), ([(0, ANSWER)], 2))
-        self.assertEqual(self.follow()[0], [(0, ANSWER)])
+        self.assertEqual(self.follow(run=self.home.confirm)[0], [(0, ANSWER)])
 
     def test_consent_covers_one_conversation_and_the_named_models(self):
         self.begin()
         self.assert_no_call("check", expect=ERROR)
-        self.assertEqual(self.terminal("check", "--json").finish().status, ERROR)
+        self.assertEqual(self.terminal("check", "--json").finish_with("n").status, ERROR)
         self.check("--estimate")
         self.assertEqual(self.models.requests, [])
-        self.check("--members", "llama,gpt")
+        self.agree("check", "--members", "llama,gpt")
         self.assertEqual({node for node, _ in self.models.requests}, {0, 1})
         self.follow()
         checking = self.terminal("check")
@@ -182,7 +188,7 @@ class Clinic(unittest.TestCase):
         self.assertEqual(self.models.requests, [(0, ANSWER)])
 
     def test_a_script_checks_only_the_answer_to_its_last_question(self):
-        gate = "check", "-q", "-m", "decent", "--fail-on", "unconfirmed"
+        gate = "check", "-q", "--fail-on", "unconfirmed"
         for words in (
             ["ask", "Public?", "--no-history"],
             ["ask", "Public?", "--estimate"],
@@ -201,14 +207,14 @@ class Clinic(unittest.TestCase):
             ["review", ""],
         ):
             with self.subTest(words):
-                self.begin(RIGHT)
+                self.home.run("ask", QUESTION, "--wait-for-all")
                 self.home.run(*words, expect=None)
                 self.assert_no_call(*gate, expect=ERROR)
-        self.assertEqual(self.follow()[1][0], QUESTION, "only a check reads the mark")
+        self.home.run("ask", QUESTION)
         self.home.run("ask", "--help")
         self.home.run(*gate)
 
-        self.begin(RIGHT)
+        self.home.run("ask", QUESTION)
         for node in range(3):
             self.models.fail(node, ANSWER)
         self.home.run("ask", "Public?", expect=FAILED)
@@ -239,28 +245,17 @@ class Clinic(unittest.TestCase):
         self.home.run(*gate, own)
         self.assertNotIn("Private?", json.dumps(self.models.last_bodies[1, ANSWER]))
 
-    def test_a_script_on_a_terminal_can_have_a_shell_for_each_command(self):
-        (self.home.path / "ask.sh").write_text('"$1" ask -q -m llama Why?; exit')
-        (self.home.path / "check.sh").write_text('"$1" check -q -m decent; exit')
-        command = ["sh", "-c", 'sh ask.sh "$0" && sh check.sh "$0"', self.home.decentctl]
-        with Terminal(command, self.home.variables, self.home.path) as script:
-            self.assertEqual(script.finish().status, OK)
-
     def test_a_late_answer_is_checked_only_if_its_question_was_the_last(self):
-        self.home.run("ask", "-m", "llama", QUESTION, "--detach")
-        self.check("-m", "decent")
-        self.home.run("ask", "-m", "llama", QUESTION, "--detach")
+        self.home.run("ask", QUESTION, "--detach")
+        self.check()
+        self.home.run("ask", "-m", "llama", "Late?", "--detach")
         self.home.run("ask", "--file", "missing.txt", expect=USAGE)
-        self.models.requests.clear()
-        self.check("-m", "decent", expect=ERROR)
-        self.assertLessEqual({node for node, _ in self.models.requests}, {0})
-        checking = self.terminal("check", "-m", "decent")
-        checking.reply("[y/N]", "y\n")
-        self.assertEqual(checking.finish().status, OK)
+        self.assertIn("--id-file", self.check(expect=ERROR).stderr)
+        shown = self.agree("check")
+        self.assertEqual((shown.status, "Late?" in shown.raw.partition("[y/N]")[0]), (OK, True))
 
     def test_a_check_s_members_receive_no_follow_up_from_any_client(self):
-        self.begin()
-        round_id = json.loads(self.check("-m", "decent", "--json").stdout)["round_id"]
+        round_id = json.loads(self.check(self.begin(), "-m", "decent", "--json").stdout)["round_id"]
         self.models.requests.clear()
         body = {"model": "decent", "input": "And?", "previous_response_id": f"resp_{round_id}"}
         status = get(f"{self.url}/responses", None, body)[0]
@@ -268,13 +263,13 @@ class Clinic(unittest.TestCase):
 
         shown = self.check_file(WRONG, "--members", "llama,gpt").stdout
         self.assert_no_call("ask", "-c", "fix that", expect=ERROR)
-        self.home.run(*shlex.split(re.search(r"decentctl (ask -c [^·\n]*)", shown)[1]))
+        self.home.run(*shlex.split(re.search(r"decentctl (ask --continue-from [^·\n]*)", shown)[1]))
         self.assertEqual({node for node, _ in self.models.requests}, {0})
 
     def test_the_whole_council_s_answer_needs_no_consent_and_gets_no_offer(self):
         self.assertNotIn(" check", self.terminal("ask", QUESTION).finish().text)
-        self.assertRegex(self.terminal("check").finish().text, r"(?m)^\S\S confirmed")
-        self.assertEqual(len(self.follow()[0]), 6)
+        self.assertRegex(self.agree("check").text, r"(?m)^\S\S confirmed")
+        self.assertEqual(len(self.follow(run=self.home.confirm)[0]), 6)
 
     def test_an_interrupted_or_failed_check_loses_nothing(self):
         self.begin()
@@ -287,7 +282,7 @@ class Clinic(unittest.TestCase):
         self.models.release()
         for node in range(3):
             self.models.fail(node, JUDGE, "no credit")
-        shown = self.terminal("check").finish()
+        shown = self.agree("check")
         self.assertEqual(shown.status, FAILED)
         self.assertRegex(shown.text, r"(?s)no\s+credit.*not checked")
         self.models.recover()
@@ -297,12 +292,12 @@ class Clinic(unittest.TestCase):
         self.assertEqual(self.check("-q").stdout, "confirmed\n")
 
     def test_a_choice_repeats_a_check_and_replaces_its_findings(self):
-        self.begin()
+        round_id = self.begin()
         self.models.fail(2, ANSWER, "no credit")
-        self.assertIn("no credit", self.check("-m", "decent").stderr)
+        self.assertIn("no credit", self.check(round_id, "-m", "decent").stderr)
         self.models.recover()
         self.assert_no_call("check", expect=USAGE)
-        again = json.loads(self.check("-m", "decent", "--json").stdout)["check"]
+        again = json.loads(self.check(round_id, "-m", "decent", "--json").stdout)["check"]
         self.assertEqual((again["text"], again["missing"]), (f"{WRONG} Doctor 0.", []))
         calls, texts = self.follow()
         self.assertEqual((calls, len(texts)), ([(0, ANSWER)], 5))
@@ -310,8 +305,7 @@ class Clinic(unittest.TestCase):
 
     def test_a_check_keeps_the_pictures_and_the_system_message(self):
         (self.home.path / "box.png").write_bytes(PICTURE)
-        self.begin(WRONG, "--image", "box.png", "--system", "Be brief.")
-        self.check("-m", "decent")
+        self.check(self.begin(WRONG, "--image", "box.png", "--system", "Be brief."), "-m", "decent")
         self.assertRegex(json.dumps(self.models.last_bodies[1, ANSWER]), "Be brief.*image/png")
         self.follow()
         self.assertRegex(json.dumps(self.models.last_question), "Be brief.*image/png.*leaflet")
@@ -462,12 +456,12 @@ class ChangedModel(unittest.TestCase):
         local, first, second = home.servers
         home.up(f"llama@{local.url_of(0)}", f"gpt@{first.url_of(1)}", "--no-test")
         home.run("ask", "-m", "llama", QUESTION)
-        home.run("check", "-m", "decent")
-        home.run("ask", "-c", "fix that")
+        home.confirm("check", "-m", "decent")
+        last = home.json("ask", "-c", "fix that")["round_id"]
         home.up(f"llama@{local.url_of(0)}", f"gpt@{second.url_of(1)}", "--no-test")
         home.run("check", expect=ERROR)
         self.assertEqual(second.requests, [])
-        self.assertEqual(len(home.json("check", "-m", "decent")["check"]["sharing"]), 2)
+        self.assertEqual(len(home.json("check", last, "-m", "decent")["check"]["sharing"]), 2)
 
 
 class SmallJudges(unittest.TestCase):

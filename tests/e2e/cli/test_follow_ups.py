@@ -35,41 +35,37 @@ class FollowUps(unittest.TestCase):
 
     def test_a_terminal_keeps_its_conversation(self):
         self.add("gpt", self.hosted)
-        (self.home.path / "script").write_text("decentctl ask Script\ntrue\n")
         shell = self.terminal("bash", "--norc", "--noediting")
-        shell.type("timeout 99 decentctl ask -m llama Mine | cat; sh script; echo $((6*7))done\n")
+        shell.type("decentctl ask -m llama Mine | cat; echo $((6*7))done\n")
         shell.reply("42done", "")
-        self.terminal("decentctl", "ask", "-c", "New").finish()
-        self.home.run("ask", "-c", "Cron")
-        shell.type("x=$(decentctl ask -c More; true); decentctl ask -c Thanks; exit\n")
+        self.home.run("ask", "Cron")
+        self.home.confirm("ask", "-c", "New")
+        shell.type("x=$(decentctl ask -c More); decentctl ask -c Thanks; exit\n")
         self.assertRegex(shell.finish().raw, r'"Mine".*llama')
         self.assertEqual(self.questions(self.local), ["Mine", "More", "Thanks"])
-        self.assertEqual(self.questions(self.hosted), ["Script", "New", "Cron"])
+        self.assertEqual(self.questions(self.hosted), ["Cron", "New"])
 
-        before = list(self.home.path.rglob("terminal-*.bundle"))
-        self.home.run("ask", "-c", "All", "-m", "decent", expect=ERROR)
-        self.home.run("ask", "-c", "Own")
-        self.home.run("ask", "-c", "All", "-m", "decent")
-        self.assertEqual(self.questions(self.hosted), ["Mine", "More", "Thanks", "Own", "All"])
-        self.assertEqual(len(list(self.home.path.rglob("terminal-*.bundle"))), len(before) - 1)
+        self.home.run("ask", "Another")
+        self.assertEqual(len(list(self.home.path.rglob("terminal-*.bundle"))), 1, "it is open")
 
     def test_a_further_receiver_needs_one_answer(self):
         first = self.home.json("ask", "Mine")["round_id"]
         self.add("gpt", self.hosted)
         for reply in "n", "y":
             self.assertEqual(self.hosted.requests, [])
-            asking = self.terminal("decentctl", "ask", "--continue-from", first, "More")
+            line = f"decentctl ask --continue-from {first} More && decentctl ask -c Thanks"
+            asking = self.terminal("sh", "-c", line)
             asking.reply("[y/N]", reply + "\n")
-            self.assertIn("gpt", asking.finish().raw.partition("[y/N]")[0])
-            again = self.terminal("decentctl", "ask", "-c", "Thanks")
-            self.assertEqual(again.finish().status, 0)
+            shown = asking.finish()
+            self.assertIn("gpt", shown.raw.partition("[y/N]")[0])
+            self.assertEqual((shown.status, shown.raw.count("[y/N]")), (0, 1))
         self.assertEqual(self.questions(self.hosted), ["Mine", "More", "Thanks"])
 
     def test_under_the_guard_only_consent_sends_anything(self):
         first = self.home.json("ask", "Mine")["round_id"]
         self.add("gpt", self.hosted)
         self.local.requests.clear()
-        guarded = "ask", "-c", "More", "-m", "decent-guarded"
+        guarded = "ask", "--continue-from", first, "More", "-m", "decent-guarded"
         self.assertIn("--members", self.home.run(*guarded, expect=ERROR).stderr)
         body = {"model": "decent-guarded", "input": "More", "tools": TOOLS}
         body["previous_response_id"] = f"resp_{first}"

@@ -6,8 +6,7 @@ import subprocess
 import types
 import unittest
 
-from exit_statuses import ERROR, FAILED, OK, USAGE
-from fake_model import ANSWER
+from exit_statuses import ERROR, OK, USAGE
 from http_client import get
 from terminal import Terminal
 from up_home import Home
@@ -61,88 +60,65 @@ class TwoMembers(unittest.TestCase):
             terminal.reply("[y/N]", reply + "\n")
             return terminal.finish().status, self.council.asked()
 
-    def fail_late(self, *words):
-        for node in ALL:
-            self.models.fail(node, ANSWER, "no credit")
-        self.home.run(*words, expect=FAILED)
-        self.models.recover()
-
-    def test_a_choice_is_no_consent_after_another_question(self):
-        widen = "ask", "-q", "-c", "-m", "decent", "Why?"
-        self.home.run("ask", "-m", "gpt", "Private?")
-        self.fail_late("ask", "-m", "decent", "Public?")
-        self.assertEqual(self.reaches(*widen, expect=ERROR), set())
-        for words in (
-            ["ask", "-m", "decent", "Public?", "--no-history"],
-            ["ask", "Public?", "--max-tokens", "many"],
-            ["ask", "--file", "missing"],
-            ["aks", "Public?"],
-            ["review", "--unknown"],
-            ["judge", "Public?", "--answer", "Yes.", "--id-file", "id", "--max-total-tokens", "1"],
-        ):
-            with self.subTest(words):
-                self.home.run("ask", "-m", "gpt", "Private?")
-                self.home.run(*words, expect=None)
-                for _ in range(2):
-                    self.assertEqual(self.reaches(*widen, expect=ERROR), set())
-                self.assertIn("--continue-from", self.council.error)
+    def test_a_choice_is_no_consent(self):
+        for words in ["ask", "-c", "Why?"], ["check"]:
+            self.home.run("ask", "-m", "gpt", "Private?")
+            self.assertEqual(self.reaches(*words, "-m", "decent", expect=ERROR), set())
+            self.assertIn("--id-file", self.council.error)
         self.assertEqual(self.person("ask", "-c", "-m", "llama", "Why?", reply="n"), (ERROR, set()))
         self.assertEqual(self.person("ask", "-c", "-m", "llama", "Why?", reply="y"), (OK, LLAMA))
 
-    def test_a_follow_up_is_as_private_as_the_last_question(self):
-        self.home.run("ask", "Public?")
+    def test_a_script_does_not_continue_after_a_question_without_a_stored_answer(self):
+        named = self.home.json("ask", "Named?")["round_id"]
         for words in (
-            ["-m", "gpt", "--no-history"],
-            ["-m", "gpt", "--top-p", "many"],
-            ["-c", "-m", "gpt", "--file", "missing"],
-            ["--member", "gpt"],
-            ["\u2013m", "gpt"],
-            ["--merge-from", "0123abcd"],
+            ["ask", "Private?", "-m", "gpt", "--no-history"],
+            ["ask", "Private?", "-m", "gpt", "--top-p", "many"],
+            ["ask", "Private?", "-m", "gpt", "--estimate"],
+            ["ask", "Private?", "-c", "-m", "gpt", "--file", "missing"],
+            ["ask", "Private?", "--member", "gpt"],
+            ["ask", "Private?", "\u2013m", "gpt"],
+            ["ask", "Private?", "--continue-from", named, "--no-history"],
+            ["ask", "--merge-from", "0123abcd"],
+            ["aks", "Private?"],
+            ["review", "--unknown"],
+            ["check", "Private?", "--answer-file", "missing"],
         ):
             with self.subTest(words):
-                self.home.run("ask", "Private?", *words, expect=None)
-                for _ in range(2):
-                    self.assertEqual(self.reaches("ask", "-c", "More?", expect=ERROR), set())
-                self.assertEqual(self.reaches("ask", "-c", "-m", "decent", "More?"), ALL)
-        self.home.run("ask", "Private?", "-m", "gpt", "--no-history")
+                self.home.run("ask", "Public?", "--wait-for-all")
+                self.home.run(*words, expect=None)
+                for follow_up in ["check"], ["ask", "-c", "More?"], ["ask", "-c", "More?"]:
+                    self.assertEqual(self.reaches(*follow_up, expect=ERROR), set())
+                    self.assertRegex(self.council.error, "--continue-from.*--id-file")
         self.assertEqual(self.person("ask", "-c", "More?", reply="n"), (ERROR, set()))
         self.assertEqual(self.person("ask", "-c", "More?", reply="y"), (OK, ALL))
 
-    def test_ordinary_sequences_meet_no_refusal(self):
+    def test_other_commands_are_no_questions(self):
         self.home.run("ask", "-m", "gpt", "Private?")
-        self.fail_late("ask", "Public?")
-        self.assertEqual(self.reaches("ask", "-c", "-m", "gpt", "Adds nobody?"), GPT)
-        self.home.run("ask", "Public?", "--top-p", "many", expect=USAGE)
+        self.home.run("judge", "Public?", "--answer", "Yes.", "--wait-for-all")
+        self.home.run("check", "--estimate")
+        self.home.run("ask", "--help")
         self.assertEqual(self.reaches("ask", "-c", "More?"), GPT)
-        widen = "ask", "-c", "-m", "decent", "Why?"
-        self.home.run(*widen, "--top-p", "many", expect=USAGE)
-        self.home.run(*widen, "--estimate")
-        self.home.run("ask", "Another question?", "--estimate")
-        self.fail_late(*widen)
-        self.assertEqual(self.reaches(*widen), ALL)
-        self.assertEqual(self.reaches("ask", "--model", "", "New?"), ALL)
-        self.home.run("ask", "-m", "gpt", "--help")
-        self.assertEqual(self.reaches("ask", "-c", "More?"), ALL)
 
-    def test_an_unstored_follow_up_is_as_private_as_its_round(self):
-        for choice, reached in ([], ALL), (["-m", "gpt"], set()):
-            named = self.home.json("ask", "Named?", *choice)["round_id"]
-            self.home.run("ask", "Public?")
-            self.home.run("ask", "--continue-from", named, "--no-history", "Aside?")
-            expect = OK if reached else ERROR
-            self.assertEqual(self.reaches("ask", "-c", "More?", expect=expect), reached)
+    def test_a_later_question_of_another_session_needs_all_receivers(self):
+        for own, later, expect in ("gpt", "decent", OK), ("decent", "gpt", ERROR):
+            self.home.run("ask", "-m", own, "Mine?", "--wait-for-all")
+            self.home.confirm("ask", "-m", later, "Later?", "--wait-for-all")
+            self.home.confirm("ask", "Latest?", "--wait-for-all")
+            reached = self.reaches("ask", "-c", "More?", expect=expect)
+            self.assertEqual(reached, GPT if expect == OK else set())
 
-    def test_a_full_disk_makes_no_conversation_known(self):
-        self.home.run("ask", "-m", "gpt", "Private?")
+    def test_a_question_on_a_full_disk_is_not_overlooked(self):
+        self.home.run("ask", "Public?", "--wait-for-all")
+        private = self.home.decentctl, "ask", "-m", "gpt", "Private?"
         subprocess.run(
-            ["sh", "-c", 'trap "" XFSZ; exec "$@"', "sh", self.home.decentctl, "ask", "Public?"],
+            ["sh", "-c", 'trap "" XFSZ; exec "$@"', "sh", *private],
             env=self.home.variables,
             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0)),
             capture_output=True,
             check=True,
         )
-        for words in ["ask", "-c", "Why?"], ["check"]:
-            self.assertEqual(self.reaches(*words, "-m", "decent", expect=ERROR), set())
+        for words in ["check"], ["ask", "-c", "Why?"]:
+            self.assertEqual(self.reaches(*words, expect=ERROR), set())
 
     def test_each_failed_command_leaves_no_earlier_id(self):
         file, earlier = self.home.path / "id", "ab" * 32 + "\n"
@@ -177,15 +153,15 @@ class TwoMembers(unittest.TestCase):
 
 
 class TwoCouncils(unittest.TestCase):
-    def test_a_usage_error_can_have_meant_each_council(self):
+    def test_a_question_to_another_council_needs_a_confirmation(self):
         home, other = Home(self), ("--dir", "other")
         home.run("up", "scripted", "scripted", *other, "--port-base", home.base + 20)
         self.addCleanup(home.run, "down", *other)
         home.up("scripted")
-        for flags, expect in ([], OK), (["--dri", "other"], ERROR):
-            home.run("ask", "-m", "alice", "Private?", *other)
-            home.run("ask", "Public?", *flags, expect=USAGE if flags else OK)
-            home.run("ask", "-c", "-m", "decent", "Why?", *other, expect=expect)
+        home.run("ask", "Public?")
+        home.run("ask", "Private?", *other)
+        home.run("ask", "-c", "Why?", *other)
+        home.run("ask", "-c", "Why?", expect=ERROR)
 
 
 class OldKeys(unittest.TestCase):

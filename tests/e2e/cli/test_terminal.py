@@ -295,10 +295,10 @@ class WithCouncil(unittest.TestCase):
         self.home.run("ask", "Lost?", expect=FAILED)
         for server in self.home.servers:
             server.recover()
-        done = self.home.run("ask", "-c", "Second?", "--json")
-        self.assertIn("First?", done.stderr.splitlines()[0])
+        self.home.run("ask", "-c", "Second?", expect=ERROR)
+        done = self.home.confirm("ask", "-c", "Second?", "--json")
+        self.assertIn("First?", done.stderr.partition("[y/N]")[0])
         self.assertEqual(len(json.loads(done.stdout)["messages"]), 3)
-        self.assertNotIn("warning", self.home.run("ask", "-c", "Third?").stderr)
 
     def test_concurrent_damaged_and_unwritable_conversations(self):
         self.answer("One.")
@@ -306,7 +306,7 @@ class WithCouncil(unittest.TestCase):
         first, *others = self.follow_up("Next?")
         self.assertIn(first, "ABC")
         self.assertEqual(others, ["One.", "Next?"])
-        (file,) = self.state.glob("decentd/conversations/*/*.bundle")
+        (file,) = self.state.glob("decentd/conversations/*/terminal-*.bundle")
         file.write_bytes(file.read_bytes()[:-9])
         self.assertIn(file.name, self.home.run("ask", "-c", "And?", expect=ERROR).stderr)
         self.home.run("ask", "Anew?")

@@ -116,7 +116,7 @@ class OnTerminal(unittest.TestCase):
     def test_a_check_stays_with_its_answer(self):
         self.start()
         first = self.home.json("ask", "-m", MODELS[2], "How long?")["round_id"]
-        check = self.home.json("check", "-m", "decent")
+        check = self.home.json("check", first, "-m", "decent")
         outcome = check["check"]["outcome"]
         self.assertIn(outcome, ("contradicted", "doubted"))
         self.assertIn("unchecked", self.shown("ask", "-m", MODELS[0], "How long?"))

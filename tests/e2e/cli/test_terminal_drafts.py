@@ -70,7 +70,8 @@ class Waiting(unittest.TestCase):
             server.release()
 
     def conversation(self, *arguments):
-        return [one["content"] for one in self.home.json("ask", *arguments)["messages"]]
+        report = json.loads(self.home.confirm("ask", *arguments, "--json").stdout)
+        return [one["content"] for one in report["messages"]]
 
     def interrupt(self, *arguments, consents=False):
         self.hold(JUDGE)
@@ -213,24 +214,24 @@ class Waiting(unittest.TestCase):
         self.assertNotIn(b"secret", self.stored())
         shown = self.stop_solo("-m", "fake-1", "A secret?")
         self.assertRegex(shown.text, r"four\n── stopped, without a proof\n")
-        self.home.run("check", "-m", "decent", expect=ERROR)
-        self.stop_solo("--replace", "Code?")
+        self.home.confirm("check", "-m", "decent", expect=ERROR)
+        self.stop_solo("--replace", "Code?", consents=True)
         self.assertNotIn(b"secret", self.stored())
-        report = self.home.json("ask", "-c", "Shorter?")
+        report = json.loads(self.home.confirm("ask", "-c", "Shorter?", "--json").stdout)
         first, stopped, second = (one["content"] for one in report["messages"])
         self.assertEqual((first, second), ("Code?", "Shorter?"))
         self.assertRegex(stopped, r"^One two three four\s+\[.*stopped")
         self.assertEqual([one["agent"] for one in report["agents"] if one["answer"]], ["bob"])
 
-        self.home.run("ask", "--replace", "Late?", expect=NOT_FOUND)
+        self.home.confirm("ask", "--replace", "Late?", expect=NOT_FOUND)
         self.home.run("ask", "--forget", expect=NOT_FOUND)
-        self.stop_solo("-c", "A secret?")
+        self.stop_solo("-c", "A secret?", consents=True)
         self.home.run("ask", "--forget")
         self.assertNotIn(b"secret", self.stored())
         self.assertEqual(self.conversation("-c", "More?")[2::2], ["Shorter?", "More?"])
 
-        self.stop_solo("-c", "A secret?")
-        self.home.run("ask", "--replace", "Unstored?", "--no-history")
+        self.stop_solo("-c", "A secret?", consents=True)
+        self.home.confirm("ask", "--replace", "Unstored?", "--no-history")
         self.assertNotIn(b"secret", self.stored())
 
     def test_a_stop_keeps_no_draft_and_widens_no_conversation(self):
@@ -243,7 +244,7 @@ class Waiting(unittest.TestCase):
 
         self.home.run("ask", "-m", "fake-0", "Public?")
         self.stop_solo("-c", "-m", "fake-1", "Private?", consents=True)
-        self.home.run("ask", "-c", "For whom?", expect=ERROR)
+        self.home.confirm("ask", "-c", "For whom?", expect=ERROR)
 
     def test_programs_and_a_minimum_get_no_drafts(self):
         self.carol.answer_with(2, "A loser.")
@@ -269,13 +270,14 @@ class Waiting(unittest.TestCase):
         waiting = self.start("-c", "Second?", "--json")
         waiting.until(lambda shown: shown.text)
         self.release()
-        self.assertEqual(waiting.finish().status, 0)
+        self.assertEqual(waiting.finish_with("y").status, 0)
         answer = self.home.json("rounds", "show", round_id)["answer"]
         self.assertEqual(self.conversation("-c", "Third?")[:3], ["First?", answer, "Second?"])
 
-        self.leave("-c", "Fourth?")
+        self.leave("--continue-from", round_id, "Fourth?")
         self.release()
-        self.assertEqual(self.conversation("-c", "Fifth?")[-3::2], ["Fourth?", "Fifth?"])
+        messages = self.home.json("ask", "-c", "Fifth?")["messages"]
+        self.assertEqual([one["content"] for one in messages[-3::2]], ["Fourth?", "Fifth?"])
 
     def test_the_drafts_stay_after_a_timeout(self):
         self.hold(JUDGE)
@@ -363,7 +365,8 @@ class Waiting(unittest.TestCase):
         self.addCleanup(self.home.up, *THREE)
         self.hold(JUDGE)
         terminal = self.start("-c", "Third?")
-        terminal.reply("[y/N]", "y\n")
+        terminal.reply("there? [y/N]", "y\n")
+        terminal.reply('Continue "', "y\n")
         shown = terminal.picture(showing("┌ fake-3"))
         self.assertNotIn("fake-0", shown.raw)
         self.release()

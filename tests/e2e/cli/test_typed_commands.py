@@ -1,4 +1,4 @@
-"""After a typed command, only a reply or an id adds a member. Commands can also overlap."""
+"""When shells and scripts must confirm a conversation. Commands can also overlap."""
 
 import json
 import pathlib
@@ -22,7 +22,8 @@ CHECK, WIDEN = "decentctl check -m decent", "decentctl ask -c -m decent Why"
 
 class Shell(Terminal):
     def enter(self, line, reply="n"):
-        """Returns the status, and the screen up to the question, or None without a question."""
+        """Returns the status, and the screen up to the question, or None without a question.
+        REQUIRES: the line asks at most one."""
         self._output, question = b"", None
         self.type(f'{line}; echo "<$?>"\n')
         while not (status := re.search(rb"<(\d+)>", self._output)):
@@ -65,10 +66,9 @@ class TwoMembers(unittest.TestCase):
         (self.home.path / "script").write_text(text + "\n")
 
     def test_each_shell_asks_with_the_title(self):
-        self.script("decentctl ask -q Public")
         for command in SHELLS:
             shell = self.shell(command)
-            shell.enter(f"{ASK}; sh script")
+            shell.enter(f"trap : QUIT; {ASK}")
             for line in (
                 CHECK,
                 WIDEN.replace("-m decent", "--members llama"),
@@ -77,6 +77,7 @@ class TwoMembers(unittest.TestCase):
                 f"{WIDEN} -q </dev/null | cat",
                 f"env time {WIDEN}",
                 f"timeout 99 {WIDEN}",
+                f"sh -c '{CHECK}; exit'",
             ):
                 with self.subTest(shell=command[0], line=line):
                     self.assertIn("Secret", shell.enter(line)[1] or "")
@@ -100,39 +101,56 @@ class TwoMembers(unittest.TestCase):
             self.assertEqual(shell.enter(f"{ASK}; {line}"), (ERROR, None), line)
         self.assertFalse(self.is_shared())
 
-    def test_a_script_in_the_background_does_not_share_a_typed_question(self):
-        shell = self.shell()
-        self.script(f"until rm go 2>/dev/null; do sleep 0.1; done; {CHECK}")
-        self.assertEqual(shell.enter(f"sh script & {ASK}; touch go; wait $!"), (ERROR, None))
-        self.assertFalse(self.is_shared())
-        self.script(f"{ASK}; {CHECK}")
-        self.assertEqual(shell.enter("sh script & wait $!"), (OK, None))
-        self.assertTrue(self.is_shared())
+    def test_a_script_s_question_interrupts_a_typed_conversation(self):
+        self.script(f"{ASK}; exit")
+        line = "decentctl ask -q Public; sh script; decentctl ask -c Secret too"
+        status, question = self.shell().enter(line)
+        self.assertEqual((status, '"Secret"' in question, self.is_shared()), (ERROR, True, False))
 
-    def test_a_script_shares_its_own_answer_without_a_reply(self):
-        shell = self.shell()
-        shell.enter("decentctl ask -q -m gpt Typed")
+    def test_a_script_continues_its_own_answer_without_a_reply(self):
+        shell, more = self.shell(), "decentctl ask -c More"
         for text, line in (
-            (f"{ASK}; {CHECK}", "sh script"),
-            (f"{ASK}; {CHECK}", "sh script decent"),  # its last argument is that of the command
-            (f"{ASK}; exec {CHECK}", "sh script"),
-            (f"set -m; {ASK}; {CHECK}", "bash script"),
-            (f"trap true EXIT; {ASK}; {WIDEN}", "x=$(bash script)"),
-            (f"{ASK}; timeout 99 {WIDEN}", "zsh -f script"),
-            ("", f"bash -c '{ASK}; {CHECK}'"),
+            (f"{ASK}; {more}", "sh script"),
+            (f"{ASK}; {more}", "sh script & wait $!"),
+            (f"{ASK}; exec {more}", "sh script"),
+            (f"set -m; {ASK}; {more}", "bash script"),
+            (f"x=$({ASK}); {more} | cat", "bash script"),
+            (f"{ASK}; {more}", "setsid -w zsh -f script"),
+            ("", f"bash -c '{ASK}; {more}'"),
         ):
             with self.subTest(text=text, line=line):
                 self.script(text)
+                self.private.prompts.clear()
                 self.assertEqual(shell.enter(line), (OK, None))
-                self.assertNotIn("Typed", json.dumps(list(self.other.last_bodies.values())))
-                self.assertTrue(self.is_shared())
-        with Terminal(["sh", "-c", f"{ASK}; {CHECK}"], self.variables, self.home.path) as terminal:
-            self.assertEqual((terminal.finish().status, self.is_shared()), (OK, True))
+                self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*More$")
+
+    def test_an_ordinary_day_asks_one_question(self):
+        first, second, asked = self.shell(), self.shell(), []
+        for shell, words in (
+            (first, "ask -m gpt One"),
+            (first, "ask -c Two"),
+            (first, "check"),
+            (first, "ask -c 'fix that'"),
+            (first, "check"),
+            (second, "ask Public"),
+            (second, "ask -c More | cat"),
+            (second, "check"),
+            (first, "ask -c Three"),
+            (first, "ask -m gpt Other --id-file id"),
+            (first, "check $(cat id) -m decent"),
+            (first, "ask -c 'fix that'"),
+            (second, "ask Another"),
+            (second, "ask -c -m gpt Fewer"),
+        ):
+            status, question = shell.enter(f"decentctl {words}", "y")
+            self.assertEqual(status, OK, words)
+            asked += [words] * bool(question)
+        self.assertEqual(asked, ["check"])
 
     def overlap(self, late, *later):
         """Runs the question `later` while the other member delays the command `late`."""
         self.other.hold(OTHER, ANSWER)
-        how = {"env": self.variables, "cwd": self.home.path, "start_new_session": True}
+        how = {"env": self.variables, "cwd": self.home.path}
         quiet = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
         with subprocess.Popen(["decentctl", *late], **how, **quiet):
             self.other.wait_for_held(OTHER, ANSWER)
@@ -146,12 +164,11 @@ class TwoMembers(unittest.TestCase):
             ["ask", "Late"],
             ["ask", "Late", "-m", "llama"],
             ["ask", "Late", "-m", "decent-merge"],
-            ["check", "-m", "decent"],
+            ["check", "--wait-for-all"],
         ):
             with self.subTest(late):
-                self.home.run("ask", "Late", "-m", "gpt")
+                self.home.run("ask", "Late", "--wait-for-all")
                 self.overlap(late)
-                self.home.run("ask", "-c", "-m", "decent", "Secret too", expect=ERROR)
                 self.home.run("ask", "-c", "Secret again")
                 self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*Secret again$")
                 self.assertFalse(self.is_shared())

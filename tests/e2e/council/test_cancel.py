@@ -154,8 +154,9 @@ class Cancelling(Council):
         self.terminal("ask", "First?").finish()
         self.stall(ANSWER)
         terminal = self.terminal("ask", "-c", "Regretted?")
+        terminal.reply("[y/N]", "y\n")
         round_id = self.running()
-        terminal.until(lambda shown: "answer" in shown.text)
+        terminal.until(lambda shown: "answer" in shown.text.partition("[y/N]")[2])
         terminal.type(CTRL_C)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.check_cancelled(round_id)
@@ -322,7 +323,7 @@ class Cancelling(Council):
         terminal._process.send_signal(signal.SIGCONT)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.models.reset()
-        self.assertEqual(self.terminal("ask", "-c", "Second?").finish().status, 0)
+        self.assertEqual(self.terminal("ask", "-c", "Second?").finish_with("y").status, 0)
         self.assertEqual(self.models.asked(r"\w+\?"), ["First?", "Second?"])
 
     def test_a_cancelled_row_counts_once_in_each_later_run(self):

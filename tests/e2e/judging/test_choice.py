@@ -288,24 +288,26 @@ class Up(unittest.TestCase):
         self.assertEqual(providers(), {2})
 
         respond = up(*THREE[::-1])
-        self.assertEqual(names_in(home.ask("--continue")), ["carol"])
+        private = home.ask("--continue")
+        self.assertEqual(names_in(private), ["carol"])
         self.assertEqual(names_in(respond(**follow_up)["decent"]), ["carol"])
         self.assertEqual(providers(), {2})
 
         for models in [*THREE[:2], "openai/other"], THREE[:2]:
             respond = up(*models)
-            self.assertIn(THREE[2], home.run("ask", "-c", "And?", expect=ERROR).stderr)
+            self.assertIn(THREE[2], home.confirm("ask", "-c", "And?", expect=ERROR).stderr)
             self.assertEqual(error_code(respond(**follow_up)), "member_changed")
             self.assertEqual(providers(), set())
-        self.assertEqual(names_in(home.ask("--continue", "--members", "fake-1")), ["bob"])
+        moved = home.ask("--continue-from", private["round_id"], "--members", "fake-1")
+        self.assertEqual(names_in(moved), ["bob"])
         self.assertEqual(providers(), {1})
 
-        # The choice of a question without an answer also protects the follow-up.
+        # A question without an answer also protects the follow-up.
         unsure = "--members", "alice", "--min-confidence", "high"
         home.run("ask", "Private?", *unsure, expect=LOW_CONFIDENCE)
-        self.assertRegex(home.run("ask", "-c", "And?", expect=ERROR).stderr, "fake-0.*alice")
+        home.run("ask", "-c", "And?", expect=ERROR)
         self.assertEqual(providers(), {0})
-        self.assertEqual(names_in(home.ask("--continue", "--members", "bob")), ["bob"])
+        self.assertEqual(names_in(home.ask("--continue-from", moved["round_id"])), ["bob"])
         self.assertEqual(names_in(home.ask("--continue")), ["bob"])
 
 

@@ -266,7 +266,8 @@ class Pushes(unittest.TestCase):
             ("git -C . up --dry-run origin HEAD", "^Private"),
         ):
             lines = f"decentctl ask Private && {command} && decentctl ask -c Why; true"
-            self.terminal("sh", "-c", lines).finish()
+            shown = self.terminal("sh", "-c", lines).finish_with("y")
+            self.assertEqual("[y/N]" in shown.raw, continued == "aliased_code", command)
             self.assertRegex(user.local.prompts[-1], rf"(?s){continued}.*Why$", command)
 
     def test_a_push_leaves_the_conversation_of_its_terminal(self):

@@ -42,11 +42,11 @@ class ChangedModels(unittest.TestCase):
             parts = original.rsplit(self.local.url_of(0), count)
             config.write_text(self.hosted.url_of(0).join(parts))
             self.up()
-            home.run("ask", "-c", "And?", expect=ERROR)
+            home.confirm("ask", "-c", "And?", expect=ERROR)
         self.assertEqual(self.hosted.requests, [])
         config.write_text(original)
         restored = self.up()
-        home.run("ask", "-c", "And?")
+        home.confirm("ask", "-c", "And?")
         config.write_text(original.replace("concurrency: 2", "concurrency: 3"))
         self.assertEqual(self.up(), restored)
 
@@ -151,7 +151,7 @@ class EarlierReleases(unittest.TestCase):
         rounds = home.json("rounds", "ls", "--limit", 99, "--node", report["nodes"][2]["url"])
         self.assertCountEqual([one["id"] for one in rounds["rounds"]], proofs["carol"])
         if release != WITH_UP:
-            home.run("ask", "-c", "And?")
+            home.confirm("ask", "-c", "And?")
             server.requests.clear()
             self.assertNotIn("dave", home.run_hook(event()))
             self.assertEqual({node for node, _ in server.requests}, {0})

@@ -16,6 +16,7 @@ import unittest
 
 from http_client import check_dashboard, get
 from programs import PATIENCE_SECONDS, ROOT, program
+from terminal import CONTROLLING
 from up_home import THREE, Home
 
 DOCS = ROOT / "docs"
@@ -25,6 +26,7 @@ PAGES += ["use/REVIEWS", "use/TROUBLESHOOTING", "operate/PROOFS", "operate/UPGRA
 PAGES += ["reference/SECURITY", "reference/LIMITS", "internals/EVALUATION"]
 EXAMPLE = re.compile(r"(?ms)^```sh\n(.*?)^```\n(?:(```+)text\n(.*?)^\2\n)?")
 ADDRESS = "127.0.0.1:7401"  # with the default --port-base
+END_OF_BLOCK = "<end of block>"
 CODE = r"OK-\w{5}-\w{5}"
 VARYING = [
     CODE,
@@ -96,34 +98,44 @@ class Reader:
         options = shlex.join(map(str, words))
         (clone / "deploy/quickstart").write_text(f'#!/bin/sh\nexec {script} "$@" {options}\n')
         (clone / "deploy/quickstart").chmod(0o755)
-        (clone / "exported").write_text("export TERM=xterm no_proxy=127.0.0.1\n")
+        self._start_shell()
 
-    def type(self, commands):
-        """Runs commands on a terminal, and returns its text. Approves each held call."""
-        ours, theirs = pty.openpty()
-        self.test.addCleanup(os.close, ours)
+    def _start_shell(self):
+        """One shell runs all blocks, because a follow-up must come from the question's shell."""
+        self._terminal, theirs = pty.openpty()
+        self.test.addCleanup(os.close, self._terminal)
         termios.tcsetwinsize(theirs, (50, 100))
-        script = f". ./exported\n{commands.replace(ADDRESS, self.address)}export -p >exported"
+        loop = f"while read -r; do cd ~; . ./block; printf '{END_OF_BLOCK}'; done"
         shell = subprocess.Popen(
-            ["bash", "-euo", "pipefail", "-c", script],
+            [*CONTROLLING, "bash", "-euo", "pipefail", "-c", loop],
             cwd=self.home.path,
-            env=self.home.variables,
+            env=self.home.variables | {"TERM": "xterm", "no_proxy": "127.0.0.1"},
             stdin=theirs,
             stdout=theirs,
             stderr=theirs,
         )
+        self.test.addCleanup(shell.wait)
         self.test.addCleanup(shell.kill)
         os.close(theirs)
-        written = b""
-        while select.select([ours], [], [], 2 * PATIENCE_SECONDS)[0]:
+
+    def type(self, commands):
+        """Runs commands on a terminal, and returns its text. Agrees to each question."""
+        (self.home.path / "block").write_text(commands.replace(ADDRESS, self.address))
+        os.write(self._terminal, b"\n")
+        written, end = b"", END_OF_BLOCK.encode()
+        while select.select([self._terminal], [], [], 2 * PATIENCE_SECONDS)[0]:
             try:
-                written += os.read(ours, 1 << 16)
+                written += os.read(self._terminal, 1 << 16)
             except OSError:
-                break  # all commands have closed the terminal
+                break  # a command has failed, so the shell has ended
+            if written.endswith(end):
+                break
             if written.endswith(b"Your reply: "):
-                os.write(ours, re.findall(CODE.encode(), written)[-1] + b"\n")
-        screen = on_screen(written.decode())
-        self.test.assertEqual(shell.wait(PATIENCE_SECONDS), 0, commands + screen)
+                os.write(self._terminal, re.findall(CODE.encode(), written)[-1] + b"\n")
+            if written.endswith(b"[y/N] "):
+                os.write(self._terminal, b"y\n")
+        screen = on_screen(written.removesuffix(end).decode())
+        self.test.assertTrue(written.endswith(end), commands + screen)
         return screen.replace(self.address, ADDRESS).replace(str(self.home.path), "/home/you")
 
     def chat(self, *questions):

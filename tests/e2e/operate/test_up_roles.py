@@ -141,14 +141,14 @@ class Roles(unittest.TestCase):
         self.assertEqual([node["name"] for node in separate["nodes"]][:2], ["alice", "bob"])
         self.assertEqual(len(separate["nodes"]), 4)
         server.requests.clear()
-        home.run("ask", "-c", "And?", "--wait-for-all")
+        last = home.json("ask", "-c", "And?", "--wait-for-all")["round_id"]
         self.assertCountEqual(server.requests, [(0, ANSWER), (1, JUDGE)])
 
         home.up(*self.lists([0, 1], [2]), "--no-test")
         server.requests.clear()
         self.assertIn("-m decent", home.run("ask", "-c", "And?", expect=None).stderr)
         self.assertEqual(server.requests, [])
-        home.run("ask", "-c", "And?", "-m", "decent")
+        home.run("ask", "--continue-from", last, "And?", "-m", "decent")
         self.assertIn((2, JUDGE), server.requests)
 
         again = home.up(*self.lists([1, 0], []), "--no-test", "--rule", "geometric_median")

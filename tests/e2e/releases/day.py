@@ -158,7 +158,7 @@ COMMANDS = {
     "ask_unknown_member": Run("ask -m nobody '#nobody'", expect=USAGE),
     "solo": Run("ask -m decent-solo:bob '#solo' --json", given=DIFFER),
     "check_without_consent": Run("check -q", expect=ERROR),
-    "check": Run("check -m decent --json", given=AGREE),
+    "check": Run("check $solo.id -m decent --json", given=AGREE),
     "repair": Run("ask -q -c '#fix that'"),
     "check_file": Run(
         "check -q '#city' --answer-file wrong.txt --fail-on doubted",
@@ -260,7 +260,7 @@ REQUESTS = {
 INTERRUPTIONS = {
     "sigint": Interrupt(f"ask -q {PAIR} '#signal'", kept=1, members=(ALICE, BOB), is_typed=False),
     "after_sigint": Run("ask -q -c '#then'"),
-    "ctrl_c": Interrupt("ask -c '#stopped'", members=(ALICE, BOB)),
+    "ctrl_c": Interrupt(f"ask {PAIR} '#stopped'", members=(ALICE, BOB)),
     "after_ctrl_c": Run("ask -q -c '#instead'"),
     # The row that starts first is a matter of chance, at each member.
     "ctrl_c_in_batch": Interrupt(

@@ -2,7 +2,6 @@
 receivers. The releases' programs are not needed."""
 
 import json
-import shutil
 import unittest
 
 import stored_conversations
@@ -52,26 +51,21 @@ class Conversations(unittest.TestCase):
             self.assertEqual({text for text in known if text in read}, set(texts))
         self.forget_calls()
 
-    def run_in(self, conversation, *words, expect=0):
+    def run_in(self, conversation, *words):
+        """Only a person can continue the conversation of an earlier release without an id."""
         own = state(self.home, conversation)
-        return self.home.run(*words, "--wait-for-all", expect=expect, **own)
-
-    def follow(self, conversation, expect=0):
-        self.run_in(conversation, "ask", "-c", NEW, expect=expect)
-
-    def refuse_more_members(self, conversation):
-        """The follow-up uses a copy, so that each command meets the marks of the release."""
-        shutil.copytree(self.home.path / conversation, self.home.path / f"{conversation} copy")
-        self.run_in(f"{conversation} copy", "ask", "-c", NEW, "-m", "decent", expect=ERROR)
-        self.run_in(conversation, "check", "-m", "decent", expect=ERROR)
+        self.home.run(*words, expect=ERROR, **own)
         self.check_calls(set())
+        return self.home.confirm(*words, "--wait-for-all", **own).stderr
+
+    def follow(self, conversation):
+        return self.run_in(conversation, "ask", "-c", NEW)
 
     def test_a_conversation_stays_with_the_only_model_of_its_time(self):
         self.follow("early")
         self.check_calls({FIRST}, SECRET, NEW)
 
     def test_a_stopped_question_stays_with_its_text_until_it_is_removed(self):
-        self.refuse_more_members("stopped")
         self.run_in("stopped", "ask", "-c", NEW, "--no-history")
         self.assertIn("An unfinished", json.dumps(self.home.servers[PRIVATE].last_question))
         self.check_calls({PRIVATE}, SECRET, LATER, NEW)
@@ -79,31 +73,23 @@ class Conversations(unittest.TestCase):
         self.follow("stopped")
         self.check_calls({PRIVATE}, SECRET, NEW)
 
-    def test_no_script_widens_the_answer_before_an_unsent_question(self):
-        self.refuse_more_members("unsent")
-        self.follow("unsent")
-        self.check_calls({PRIVATE}, SECRET, NEW)
+    def test_the_answer_before_a_question_without_an_answer_opens(self):
+        for conversation in "unsent", "failed for all":
+            self.follow(conversation)
+            self.check_calls({PRIVATE}, SECRET, NEW)
+        self.assertIn(PUBLIC, self.follow("failed for one").partition("[y/N]")[0])
+        self.check_calls(EVERYBODY, PUBLIC, NEW)
 
-    def test_no_script_widens_the_answer_of_a_terminal(self):
-        self.refuse_more_members("terminal")
+    def test_the_answer_of_a_closed_terminal_opens(self):
         self.follow("terminal")
         self.check_calls({PRIVATE}, SECRET, NEW)
-
-    def test_after_a_failed_question_to_all_the_earlier_conversation_continues(self):
-        self.refuse_more_members("failed for all")
-        self.follow("failed for all")
-        self.check_calls({PRIVATE}, SECRET, NEW)
-
-    def test_the_follow_up_of_a_failed_private_question_reaches_no_model(self):
-        self.follow("failed for one", expect=ERROR)
-        self.check_calls(set())
 
     def test_a_detached_question_gets_its_answer(self):
         self.follow("detached")
         self.check_calls({PRIVATE}, SECRET, NEW)
 
     def test_a_consent_still_covers_checks_and_nothing_else(self):
-        self.run_in("consent", "check")
+        self.assertNotIn("also to", self.run_in("consent", "check"))
         self.check_calls(EVERYBODY, SECRET, LATER)
         self.follow("consent")
         self.check_calls({PRIVATE}, SECRET, LATER, NEW)
@@ -152,16 +138,15 @@ class Conversations(unittest.TestCase):
 class WithRecords(Conversations):
     release = WITH_LIMITED_KEYS
 
-    def test_a_script_widens_its_known_conversation(self):
-        """An unreadable record allows the least, so only these cases show that it is read."""
+    def test_a_person_widens_the_conversation_of_a_script(self):
         for conversation in "known", "failed follow-up":
             with self.subTest(conversation):
                 self.run_in(conversation, "ask", "-c", NEW, "-m", "decent")
                 self.check_calls(EVERYBODY, SECRET, NEW)
 
-    def test_the_follow_up_of_a_private_question_without_history_reaches_no_model(self):
-        self.follow("not stored", expect=ERROR)
-        self.check_calls(set())
+    def test_the_answer_before_a_question_without_history_opens(self):
+        self.assertIn(PUBLIC, self.follow("not stored").partition("[y/N]")[0])
+        self.check_calls(EVERYBODY, PUBLIC, NEW)
 
     def test_summaries_keep_their_members_without_their_rounds(self):
         for name, models in ("private summary", {PRIVATE}), ("early summary", {FIRST}):
@@ -210,7 +195,7 @@ class Roles(unittest.TestCase):
         for name in "answer", "rule", "cost_usd", "cost_known":
             self.assertEqual(shown[name], old[name], name)
         self.assertEqual(stored_roles.usage(home), self.stored["usage"])
-        asked = home.json("ask", "-c", NEW, "--wait-for-all")
+        asked = json.loads(home.confirm("ask", "-c", NEW, "--wait-for-all", "--json").stdout)
         self.assertEqual((asked["rule"], asked["roster_epoch"]), ("geometric_median", 1))
         calls = [server.requests for server in home.servers]
         self.assertEqual(calls, [[(0, ANSWER)], [(1, ANSWER)], [(2, JUDGE)]])

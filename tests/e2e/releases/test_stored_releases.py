@@ -167,18 +167,19 @@ class StoredReleases(unittest.TestCase):
             for server in home.servers:
                 server.requests.clear()
             state = stored_checks.state(home, conversation)
-            home.run("ask", "Fix that.", "--continue", "--wait-for-all", **state)
+            home.confirm("ask", "Fix that.", "--continue", "--wait-for-all", **state)
             calls = [call for server in home.servers for call in server.requests]
             return calls, list(map(text_of, writer.last_question["messages"][:-1]))
 
         solo = stored_checks.state(home, "solo")
-        home.run("check", expect=USAGE, **solo)  # it has its findings
+        home.confirm("check", expect=USAGE, **solo)  # it has its findings
         calls, heard = follow("solo")
         self.assertEqual(calls, [(stored_checks.WRITER, ANSWER)])
         self.assertEqual(heard[:2], [asked, stored["ask solo"]["answer"]])
         self.assertIn(stored["check"]["check"]["opinions"][0]["reason"], heard[3])
-        again = home.json("check", "--wait-for-all", **solo)  # with the stored consent
-        self.assertEqual(again["check"]["asked"], 3)
+        again = home.confirm("check", "--wait-for-all", "--json", **solo)
+        self.assertNotIn("also to", again.stderr, "the consent is stored")
+        self.assertEqual(json.loads(again.stdout)["check"]["asked"], 3)
         self.assertNotIn(heard[3], map(text_of, writer.last_question["messages"]))
 
         heard = follow("text")[1]
@@ -258,7 +259,7 @@ class StoredReleases(unittest.TestCase):
         (call,) = reply["choices"][0]["message"]["tool_calls"]
         self.assertEqual(json.loads(call["function"]["arguments"]), stored_work.COMMAND)
 
-        home.run("ask", "And then?", "--continue")
+        home.confirm("ask", "And then?", "--continue")
         heard = home.servers[0].last_question["messages"]
         self.assertEqual(list(map(text_of, heard[::2])), [*stored_work.QUESTIONS, "And then?"])
 
