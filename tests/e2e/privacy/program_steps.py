@@ -89,6 +89,8 @@ class Request(Step):
         self.body[name] = self.stage.schemas.value(fields[name], self.lot, text)
         if self.mishap is Mishap.INVALID:
             self.body[name] = [[-1]]
+        if "json" in json.dumps(self.body[name]):  # the models answer in prose
+            self.refusals.add(Refusal.ROUND_FAILED)
         if "word" in json.dumps(self.body[name]):
             self.extras.append("word")
 
