@@ -9,6 +9,7 @@ import json
 from http_cluster import question
 from reviewers import FAULTS
 from stored_work import chat
+from terminal import Terminal
 
 QUESTION, TEXT = "Where is the fault?", "It has no fault."
 WRITER = 1  # the member of the solo, and the only judge that sees the proposal's repair
@@ -21,17 +22,27 @@ def state(home, conversation):
     return {"XDG_STATE_HOME": str(home.path / conversation)}
 
 
+def leave_checked_solo(home):
+    """One shell runs both commands, and a person agrees to the check if the release asks."""
+    script = '"$0" ask "$1" -m "$2" --json >solo.json && '
+    script += '"$0" check -m decent --wait-for-all --save check.bundle --json >check.json'
+    command = ["sh", "-c", script + "; exit", home.decentctl, QUESTION, SOLO]
+    with Terminal(command, home.variables | state(home, "solo"), home.path) as terminal:
+        shown = terminal.finish_with("y")
+    assert shown.status == 0, shown.raw
+    files = {"ask solo": "solo.json", "check": "check.json"}
+    return {name: json.loads((home.path / file).read_text()) for name, file in files.items()}
+
+
 def leave_checks(home, node):
     for server in home.servers:
         server.noise = 0
         server.claim = lambda text: next((one for one in FAULTS if one in text), "no fault")
     (home.path / "text.txt").write_text(TEXT)
-    check, solo = ("check", "--wait-for-all"), state(home, "solo")
-    text = *check, QUESTION, "--answer-file", "text.txt"
+    text = "check", "--wait-for-all", QUESTION, "--answer-file", "text.txt"
     given = {"role": "assistant", "content": TEXT}
     return {
-        "ask solo": home.json("ask", QUESTION, "-m", SOLO, **solo),
-        "check": json.loads(home.confirm(*check, "--json", "--save=check.bundle", **solo).stdout),
+        **leave_checked_solo(home),
         "check --estimate": home.json(*text, "--estimate"),
         "check --answer-file": home.json(*text, **state(home, "text")),
         "findings": chat(node, question(QUESTION, given, model="decent-check", wait_for_all=True)),
