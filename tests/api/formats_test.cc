@@ -143,7 +143,8 @@ TEST_P(Formats, ProgressWithoutAStreamIsReportedAsIgnored) {
   body["progress"] = true;
   EXPECT_THAT(std::get<ChatRequest>(Read(roster_, body)).ignored, ::testing::IsEmpty());
   body["stream"] = false;
-  EXPECT_THAT(std::get<ChatRequest>(Read(roster_, body)).ignored, ::testing::ElementsAre("progress"));
+  EXPECT_THAT(std::get<ChatRequest>(Read(roster_, body)).ignored,
+              ::testing::ElementsAre("progress"));
 }
 
 TEST_P(Formats, ErrorsOfLengthHaveTheWordsThatAgentsLookFor) {

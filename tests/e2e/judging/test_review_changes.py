@@ -401,7 +401,8 @@ class Changes(ReviewCase):
             | {"inner": "submodule", "a.psd": "lfs", "a.cjs.map": "generated"},
         )
         self.assertEqual(self.review("--estimate", "--", "b.py")[0]["files"], ["b.py"])
-        for wrong in ["--", "main..HEAD"], ["--", "scr"], ["main", "src"], ["--base", ""], ["HEAD", "--staged"]:
+        unknown_paths = ["--", "main..HEAD"], ["--", "scr"]
+        for wrong in *unknown_paths, ["main", "src"], ["--base", ""], ["HEAD", "--staged"]:
             self.ctl("review", *wrong, expect=USAGE)
 
     def test_a_shallow_clone_without_the_ancestor_is_incomplete(self):

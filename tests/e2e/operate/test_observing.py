@@ -9,7 +9,7 @@ import unittest
 from counted_models import CountedModels
 from fake_model import ANSWER, JUDGE
 from http_cluster import HttpCluster
-from programs import concurrently, decentctl, environment, program, wait_until
+from programs import concurrently, environment, program, wait_until
 from terminal import on_terminal
 
 FAILED = "decentd_consecutive_failed_rounds"
