@@ -96,7 +96,7 @@ class Reviews(unittest.TestCase):
         home.up(f"gpt@{server.url_of(0)}", "--no-test")
         home.run("review", "-", text=DIFF)
         (review,) = home.json("rounds", "ls")["rounds"]
-        home.run("ask", "--continue-from", review["round_id"], "Why?", expect=None)
+        home.run("ask", "--continue-from", review["id"], "Why?", expect=None)
         self.assertRegex(server.prompts[-1], r"(?s)SQL % name.*the first row is skipped.*Why\?$")
 
 
