@@ -39,6 +39,7 @@ std::vector<std::string> MemberDifferences(const RosterNode& before, const Roste
     lines.push_back(Concat("changes the ", field, " of ", after.name, " from ",
                            old.empty() ? "(none)" : old, " to ", next.empty() ? "(none)" : next));
   };
+  compare("name", before.name, name);
   compare("key", before.key.Hex(), key.Hex());
   compare("model", before.model_family, model_family);
   compare("role", RolesInWords(before), RolesInWords(after));
