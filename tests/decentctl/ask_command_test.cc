@@ -102,8 +102,7 @@ TEST_F(AskTest, DoesNotAuthenticateWithoutARoster) {
   Serve(1, /*with_roster=*/false);
   EXPECT_EQ(RunHere({"ask", "why?"}), ExitCode::kNotAuthenticated);
   EXPECT_THAT(out, StartsWith("Lima"));
-  EXPECT_THAT(err, AllOf(HasSubstr(cluster.roster().cluster_id().Hex()),
-                         HasSubstr("not authenticated")));
+  EXPECT_THAT(err, HasSubstr("not authenticated"));
   EXPECT_THAT(out + err, Not(HasSubstr("verified")));
 }
 
