@@ -11,7 +11,7 @@ RELATIONS = """async (proofs) => {
   const { learnFrom, relationTo, trustCouncil } = await import('/own_council.js');
   localStorage.clear();
   const [trusted, ...seen] = proofs.map(([id, epoch, keys, signers]) => ({
-    clusterId: id.repeat(64), answers: [], sheets: [],
+    clusterId: id.repeat(64), query: {}, answers: [], sheets: [],
     roster: { epoch, quorum: keys.length > 3 ? 3 : 2, nodes: [...keys].map((key) => ({ key })) },
     decisions: [...signers].map((key) => ({ author: keys.indexOf(key) })),
   }));
