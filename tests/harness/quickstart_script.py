@@ -121,7 +121,8 @@ class Upgrade:
         options += ["--no-question", "--bin", self.programs]
         self.run_it(*options)
         self.assertFalse(any(map(runs, pids.values())), "the new daemons replace the old ones")
-        self.assertEqual({path: path.read_bytes() for path in files}, files)
+        own = re.compile(rb"  own:\n(    - .*\n)+")  # `up` adds this list
+        self.assertEqual({path: own.sub(b"", path.read_bytes()) for path in files}, files)
         self.assertEqual(self.models(), ["fake-0"] * 4)
 
         self.run_it(
