@@ -6,7 +6,7 @@ import re
 import subprocess
 import unittest
 
-from exit_statuses import USAGE
+from exit_statuses import REFUSED, USAGE
 from fake_model import ANSWER, FakeModel
 from http_client import get
 from operators import Member
@@ -194,6 +194,8 @@ class Founded(unittest.TestCase):
         for member in self.bob, self.hub:
             member.run("down", "--dir", ".")
         alice.wait(lambda: alice.status()["reachable"] == 1, "is alone")
+        advice = alice.run("ask", PUBLIC, "-m", "decent", expect=REFUSED).stderr
+        self.assertIn("decentctl status", advice)  # only the other operators can start their nodes
         first = self.ask_everywhere()
         stored = post(self.url, "/v1/responses", input=SECRET)[1]["id"]
         turn = {"model": "decent", "input": "And?", "previous_response_id": stored}

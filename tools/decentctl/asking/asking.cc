@@ -272,7 +272,7 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
       return {ExitCode::kProofInvalid, reason};
     case FetchFailure::Kind::kRefused:
       if (absl::IsAborted(failure.status)) {  // no quorum
-        const std::string start = up::CommandToStart(failure.node, invocation);
+        const std::string start = up::CommandToStartPeers(failure.node, invocation);
         if (!start.empty())
           return {ExitCode::kRefused, reason + "\n  To start the council, run " + start};
         return {ExitCode::kRefused,

@@ -95,13 +95,18 @@ std::vector<std::string> NodesOfFolder(const fs::path& folder) {
   return folder.empty() || !client.ok() ? std::vector<std::string>() : client->config.nodes;
 }
 
-}  // namespace
-
+// The command that starts the node of `up` or `join` that `text` names, or nothing.
 std::string CommandToStart(const std::string& text, const Invocation& invocation) {
   const fs::path folder = MeantFolder(invocation);
   const auto is_named = [&](const std::string& node) { return ContainsAny(text, {node}); };
   if (std::ranges::none_of(NodesOfFolder(folder), is_named)) return "";
   return CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder);
+}
+
+}  // namespace
+
+std::string CommandToStartPeers(const std::string& node, const Invocation& invocation) {
+  return Exists(MeantFolder(invocation) / "node.yaml") ? "" : CommandToStart(node, invocation);
 }
 
 std::string WithAdviceToStart(const std::string& error, const Invocation& invocation) {

@@ -33,8 +33,8 @@ fs::path FolderNamedBy(const fs::path& file);
 std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
 std::string CommandFor(std::string_view verb, const fs::path& folder);
-// The command that starts the council of `up` or `join` whose node `text` names, or nothing.
-std::string CommandToStart(const std::string& text, const Invocation& invocation);
+// The command that starts the other nodes of this node's council. Empty unless `up` runs them.
+std::string CommandToStartPeers(const std::string& node, const Invocation& invocation);
 // Adds what to do. If `error` names a node of `up` or `join`, this is the command that starts it.
 std::string WithAdviceToStart(const std::string& error, const Invocation& invocation);
 
