@@ -199,7 +199,8 @@ absl::Status RecordModelsInUse(const NodeConfig& config, const std::string& fami
 ChangedModels FindChangedModels(const NodeConfig& config, const std::string& family) {
   const MeantModels present = PresentModels(config);
   if (family.empty() || present.named.name.empty()) return {};
-  constexpr char kEffect[] = "so the node abstains from questions to chosen members";
+  constexpr char kEffect[] =
+      "so the node abstains from follow-ups, checks and questions to chosen members";
   const absl::StatusOr<FamilyRecord> record = ReadFamilyRecord(config);
   if (!record.ok() && !absl::IsNotFound(record.status())) {
     return {true, true, Concat(MessageOf(record.status()), ", ", kEffect)};

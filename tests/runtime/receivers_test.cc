@@ -82,6 +82,9 @@ TEST_F(ChangedServer, AMisnamedModelReceivesNoQueryThatChoosesMembers) {
   EXPECT_TRUE(Answers(query));
   query.members = {"alice", "bob"};
   EXPECT_FALSE(Answers(query));
+  Query follow_up = SignedAt(kChange + 1);
+  follow_up.messages = {{"user", "Q?"}, {"assistant", "A."}, {"user", "And?"}};
+  EXPECT_FALSE(Answers(follow_up));
 }
 
 TEST_F(ChangedServer, AClockThatWasAheadCostsOneRound) {

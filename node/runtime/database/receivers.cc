@@ -11,6 +11,16 @@
 #include "node/runtime/database/keys.h"
 
 namespace decentd {
+namespace {
+
+// An earlier answer shows that the text has had receivers, which the client has kept by their
+// names.
+bool ReliesOnNames(const Query& query) {
+  return !query.members.empty() || IsCheck(query) ||
+         std::ranges::count(query.messages, "assistant", &ChatMessage::role) > 0;
+}
+
+}  // namespace
 
 absl::Status Receivers::Open(const Store& store, const Options& options,
                              int64_t longest_lifetime_ms, int64_t now_unix_ms, WriteBatch& writes) {
@@ -77,7 +87,7 @@ void Receivers::Record(const RoundId& round, const Query& query, int64_t now_uni
     int64_t& change = changed_unix_ms_[i];
     change = std::min(change, now_unix_ms);  // the clock can have been ahead
     const bool is_for_former_model = change != 0 && (signed_ms < change || options_.changed);
-    const bool is_for_named_model = options_.misnamed[i] && !query.members.empty();
+    const bool is_for_named_model = options_.misnamed[i] && ReliesOnNames(query);
     first.add_receivers(is_for_former_model || is_for_named_model ? "unknown" : options_.marks[i]);
   }
 }

@@ -23,7 +23,7 @@ class Receivers {
   struct Options {
     Marks marks{};
     bool changed = false;  // a later roster gives this node another model
-    // This roster's name means another model, so no query that chooses members is meant for it.
+    // This roster's name means another model, so it receives only first questions to all members.
     std::array<bool, 2> misnamed{};
   };
   struct Allowed {

@@ -271,7 +271,12 @@ class OutdatedName(unittest.TestCase):
             alice.run("ask", "Private?", "--wait-for-all", *options, expect=expect)
             return {kind for node, kind in requests if node == 1}
 
+        earlier = alice.json("ask", "Private?", "--wait-for-all")["round_id"]
         restart(original.replace("bob1", "grok"))
+        self.assertEqual(calls_of_bob("--continue-from", earlier), set())
+        requests.clear()
+        alice.run("check", earlier, "-m", "decent", expect=None)
+        self.assertEqual({node for node, _ in requests}, {0})
         self.assertEqual(calls_of_bob("-m", "bob1", expect=FAILED), set())
         self.assertEqual(calls_of_bob("--members", "alice,bob"), set())
         self.assertEqual(calls_of_bob(), {ANSWER, JUDGE})
