@@ -8,6 +8,7 @@
 #include "node/base/text/text.h"
 #include "node/base/text/url.h"
 #include "node/config/files.h"
+#include "node/stored/settings.h"
 
 namespace decentd {
 namespace {

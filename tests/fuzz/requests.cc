@@ -20,7 +20,7 @@ void ReadClientRequest(std::string_view body) {
       Require(error->status / 100 == 4);
       continue;
     }
-    Query query = old.MakeQuery();
+    Query query = cluster.MakeQuery();
     static_cast<Conversation&>(query) = std::get<ChatRequest>(read);
     query.candidates = std::get<ChatRequest>(read).candidates;
     Require(DecodeQuery(EncodeBody(query)).has_value());

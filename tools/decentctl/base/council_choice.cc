@@ -67,8 +67,8 @@ struct CouncilMarks {
   std::set<std::string> addresses;
 };
 
-CouncilMarks MarksOf(const std::vector<std::string>& nodes, const std::string& roster,
-                     std::vector<std::string> earlier_rosters) {
+CouncilMarks CouncilMarksOf(const std::vector<std::string>& nodes, const std::string& roster,
+                            std::vector<std::string> earlier_rosters) {
   CouncilMarks marks;
   for (const std::string& node : nodes) marks.addresses.insert(AsUrl(node));
   earlier_rosters.push_back(roster);
@@ -82,14 +82,15 @@ CouncilMarks MarksOf(const std::vector<std::string>& nodes, const std::string& r
 CouncilMarks MarksOfClient(const std::string& file) {
   const absl::StatusOr<LoadedClientConfig> client = LoadClientConfig(file);
   if (!client.ok()) return {};
-  return MarksOf(client->config.nodes, client->config.roster, client->config.earlier_rosters);
+  return CouncilMarksOf(client->config.nodes, client->config.roster,
+                        client->config.earlier_rosters);
 }
 
 CouncilMarks MarksOfNode(const std::string& file) {
   const absl::StatusOr<LoadedNodeConfig> node = LoadNodeConfig(file);
   if (!node.ok()) return {};
   const NodeConfig& config = node->config;
-  return MarksOf({config.http.listen}, config.roster, EarlierRosterFiles(config.roster));
+  return CouncilMarksOf({config.http.listen}, config.roster, EarlierRosterFiles(config.roster));
 }
 
 // Councils that never run together can have equal addresses, so rosters have priority.
