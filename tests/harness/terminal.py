@@ -125,7 +125,7 @@ class Terminal:
                 return shown
             assert self._read() and time.monotonic() < deadline, shown.text
             # Replaying the output is slow, so a busy machine would fall behind the program.
-            while select.select([self._ours], [], [], 0)[0] and self._read():
+            while self._has_output(0) and self._read():
                 pass
 
     def picture(self, condition):
@@ -143,10 +143,16 @@ class Terminal:
         self._process.wait(PATIENCE_SECONDS)
         return self.shown
 
+    def _has_output(self, seconds):
+        """A long module has more descriptors than `select` accepts."""
+        waiting = select.poll()
+        waiting.register(self._ours, select.POLLIN)
+        return bool(waiting.poll(1000 * seconds))
+
     def _read(self):
         """False if the program is silent, or has closed the terminal."""
         try:
-            if not select.select([self._ours], [], [], PATIENCE_SECONDS)[0]:
+            if not self._has_output(PATIENCE_SECONDS):
                 return False
             self._output += os.read(self._ours, 1 << 16)
         except OSError as error:
