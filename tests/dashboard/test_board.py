@@ -40,7 +40,7 @@ TIE_BREAKS = {"lot", "support"}
 # The board with its words, the winners of the same scores under other lots, and the line.
 _BOARD = """async (data) => {
   const { readBundle, boardInWords, aggregate, RULES, lineInWords, standingIn } = Object.assign({},
-    ...await Promise.all(['verify', 'board_words', 'aggregate', 'roster', 'summary_words']
+    ...await Promise.all(['verify', 'scoreboard_words', 'aggregate', 'roster', 'summary_words']
       .map((name) => import(`/proof/${name}.js`))), await import('/report.js'));
   const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
   const { board, roster, input } = report, winners = new Set();
