@@ -48,6 +48,22 @@ CONFINED = {
         ASKING + "checking.cc",
         ASKING + "follow_up.cc",
     },
+    # A local proof shows no quorum, so code that reads a peer's proof must never accept one.
+    r"\bVerifyBundleOrLocal\(": {
+        "node/proof/verify.h",
+        "node/proof/verify.cc",
+        # These read the node's own database.
+        "node/api/ask/proofs.cc",
+        "node/daemon/round_cache.cc",
+        "node/runtime/database/database_check.cc",
+        # Their reports say that the round is local.
+        "node/questions/asking/proof_file.cc",
+        "node/questions/client/round_fetch.cc",
+        # These read the client's own stored rounds, or only the costs of rounds.
+        ASKING + "earlier_conversation.cc",
+        "tools/decentctl/tables/ledger.cc",
+        "tools/decentctl/tables/session.cc",
+    },
 }
 
 
