@@ -60,9 +60,7 @@ class ComposeUser:
                 (self.clone / name).write_text(stored)
         recipe = f"FROM {IMAGE}\n"
         if release is not PRESENT:
-            for name in "decentd", "decentctl":
-                shutil.copy(release.program(name), self.clone)
-            recipe += "COPY decentd decentctl /usr/local/bin/\n"
+            recipe += release.copy_into_image(self.clone)
         (self.clone / "deploy/Dockerfile").write_text(recipe)
 
     def add_lines(self, words):

@@ -34,9 +34,7 @@ def block_with(words):
 
 def build_old_image():
     with tempfile.TemporaryDirectory() as folder:
-        for name in "decentd", "decentctl":
-            subprocess.run(["strip", "-o", f"{folder}/{name}", NEWEST.program(name)], check=True)
-        recipe = f"FROM {IMAGE}\nCOPY decentd decentctl /usr/local/bin/\n"
+        recipe = f"FROM {IMAGE}\n{NEWEST.copy_into_image(folder)}"
         pathlib.Path(folder, "Dockerfile").write_text(recipe)
         subprocess.run(["docker", "build", "--quiet", "--tag", OLD_IMAGE, folder], check=True)
 

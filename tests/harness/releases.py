@@ -23,6 +23,14 @@ class Release:
     def __init__(self, name):
         self.name = name
 
+    def copy_into_image(self, folder):
+        """Fills the context of an image that is based on the present one, and returns its steps."""
+        for name in "decentd", "decentctl":
+            shutil.copy(self.program(name), folder)
+        linked = subprocess.check_output(["ldd", self.program("decentctl")], text=True)
+        shutil.copy(re.search(r"/\S+/libuchardet\S+", linked)[0], folder)  # the image lacks it
+        return "COPY decentd decentctl /usr/local/bin/\nCOPY libuchardet* /usr/lib/\n"
+
     def program(self, name):
         if self.name is None:
             return program(name)
