@@ -314,6 +314,11 @@ class FourMembers(GuardTest):
 class SilentJudge(GuardTest):
     how = {"patience": "1s"}
 
+    def setUp(self):
+        super().setUp()
+        # With noise, a judge can dispute the winner. The round then waits beyond its patience.
+        self.models.points = lambda node, text: 17
+
     def test_the_call_is_held_after_the_patience(self):
         self.models.mislead_two()
         self.models.hold(2, JUDGE)
