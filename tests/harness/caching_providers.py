@@ -275,7 +275,14 @@ class CachingCouncil:
         return counted, sum(one.usd + one.reply_usd for one in own)
 
     def ask(self, *arguments):
-        return decentctl_json("ask", *arguments, "--wait-for-all", *self.cluster.at())
+        options = "--wait-for-all", "--id-file", self.folder / "answer.id"
+        return decentctl_json("ask", *arguments, *options, *self.cluster.at())
+
+    def check(self):
+        """Lets all members check the last answer, with any outcome."""
+        answer = (self.folder / "answer.id").read_text().strip()
+        report = decentctl_json("check", answer, "-m", "decent", *self.cluster.at(), expect=None)
+        assert "error" not in report, report
 
     def converse(self, tokens, turns, pause=0, options=()):
         """Asks about a new document of so many tokens, and continues after each pause."""

@@ -57,9 +57,9 @@ def review(council: Any) -> None:
 
 def check_twice(council: Any) -> None:
     council.converse(DOCUMENT_TOKENS, 1, options=["-m", "decent-solo:alice"])
-    programs.decentctl("check", "-m", "decent", *council.cluster.at(), expect=None)
+    council.check()
     council.ask("--continue", "And the rest?")
-    programs.decentctl("check", "-m", "decent", *council.cluster.at(), expect=None)
+    council.check()
 
 
 def replay_sessions(repository: pathlib.Path, council: Any) -> None:

@@ -18,7 +18,7 @@ from fake_model import ANSWER, JUDGE, FakeModel, text_of, tool_call
 from faked_clock import why_no_clock
 from hook_events import TASK, InstalledHook, claude_row, claude_step, lines
 from http_cluster import HttpCluster
-from programs import decentctl, wait_until
+from programs import wait_until
 
 TOKENS = 3_000
 SHORT = ["max_tokens: 400"]  # so that the prompt makes up most of a reserved cost
@@ -48,7 +48,7 @@ class FourProviders(unittest.TestCase):
     def test_a_check_and_a_follow_up_read_the_document_of_a_solo(self):
         with self.council.charged() as charges:
             self.council.converse(TOKENS, 2, options=["-m", "decent-solo:bob"])
-            decentctl("check", "-m", "decent", *self.council.cluster.at(), expect=None)
+            self.council.check()
         self.assertEqual([one.read >= TOKENS for one in charges[CLAUDE, ANSWER]], [0, 1, 1])
 
     def test_a_question_without_a_follow_up_writes_nothing(self):
