@@ -57,7 +57,7 @@ class TableReceivers(unittest.TestCase):
         self.check_asked()
         self.write(3)
         self.assertNotIn("fake-2", self.on_terminal())
-        self.assertIn("fake-2", self.home.run(*BATCH).stderr)
+        self.assertNotIn("fake-2", self.home.run(*BATCH).stderr)
         self.check_asked([0, 1], [2])
         self.home.run(*BATCH, "--members", self.everybody)
         self.check_asked([0, 1, 2], [0, 1, 2])
