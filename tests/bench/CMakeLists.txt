@@ -9,7 +9,11 @@ add_test(NAME e2e_bench COMMAND ${Python3_EXECUTABLE} -m unittest -v bench_test
 set_tests_properties(e2e_bench PROPERTIES
   LABELS bench TIMEOUT 600
   ENVIRONMENT "DECENTD_BENCH=$<TARGET_FILE:decentd_bench>;DECENTD_BIN=$<TARGET_FILE_DIR:decentd>;PYTHONDONTWRITEBYTECODE=1")
-decentd_release_tests(e2e_bench)
+add_test(NAME bench_members COMMAND decentd_bench_members --rounds 100
+         --max-seconds 60 --max-search-seconds 60 --max-delay 100)
+add_test(NAME bench_audit COMMAND decentd_bench_audit --rounds 100 --max-seconds 300)
+set_tests_properties(bench_members bench_audit PROPERTIES LABELS bench TIMEOUT 600)
+decentd_release_tests(e2e_bench bench_members bench_audit)
 
 decentd_test(bench_words_test
   SOURCES

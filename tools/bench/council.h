@@ -21,7 +21,7 @@ struct CouncilOptions {
   uint32_t max_open_rounds = 64;  // concurrently
   std::string program;            // decentd
   std::string directory;          // created; must not exist
-  RosterParameters parameters;
+  RosterParameters parameters = NewRosterParameters();
   // If set, the models are OpenAI-compatible servers instead of a script.
   std::function<std::string(int node, bool judge)> model_url;
 };

@@ -56,7 +56,6 @@ Setting MakeSetting(const Options& options, const Delay& delay, int concurrency)
   Setting setting;
   setting.council.nodes = options.nodes;
   setting.council.delay = delay;
-  setting.council.parameters = NewRosterParameters();
   setting.council.max_open_rounds = static_cast<uint32_t>(concurrency);
   setting.load.concurrency = concurrency;
   setting.load.rounds = options.rounds;
@@ -134,7 +133,6 @@ absl::Status RunAgentLoops(const Options& options) {
       loop.council.nodes = options.nodes;
       loop.council.program = *program;
       loop.council.directory = absl::StrCat((*directory)->path(), "/council", columns.size());
-      loop.council.parameters = NewRosterParameters();
       std::cerr << loop.release << " release: " << steps << " steps" << std::endl;
       const auto column = MeasureAgentLoop(loop, [] { return interrupted.load(); });
       if (!column.ok()) return column.status();
