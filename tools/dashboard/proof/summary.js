@@ -86,10 +86,10 @@ function otherResultsOf(round) {
 }
 
 function isWorthRevising(round) {
-  const { query: { committee, nonce }, roster } = round;
+  const { committee, nonce } = round.query;
   const needsHigh = minimumOf(nonce) === 'high';
   const isUseful = (draft) => draft === round.aggregate.ranking[0] || standingOf(round, draft) === 'accepted';
-  return roster.version4 && !committee && !needsHigh && allowsSecondPass(round) && draftsOf(round).some(isUseful);
+  return !committee && !needsHigh && allowsSecondPass(round) && draftsOf(round).some(isUseful);
 }
 
 /** Null if the client receives no member's answer. `second`: the second pass after the round, or null. */
