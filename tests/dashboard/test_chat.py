@@ -125,7 +125,7 @@ class Chat(ChatTest):
         page = self.chat()
         self.models.agree("Yes.")
         names = [one["id"] for one in self.cluster.call("GET", "/v1/models")[2]["data"]]
-        others = ("decent-notes", "decent-check")
+        others = ("decent-notes", "decent-check", "decent-review")
         names = [name for name in names if ":" not in name and name not in others]
         bodies = posted(page)
         for name in names:
