@@ -198,7 +198,7 @@ std::vector<std::string> IgnoredSettings() {
   const std::vector<std::string_view> known = {
       "DECENTD_MODELS",     "DECENTD_BUDGET", "DECENTD_ROSTER_VERSION", "DECENTD_PORT",
       "DECENTD_SPARE_PORT", "DECENTD_IMAGE",  "DECENTD_COMMIT",         "DECENTD_REVISION",
-      "DECENTD_RULE",       kSharedKey,       "COUNCIL_API_KEY"};
+      "DECENTD_RULE",       kSharedKey,       "COUNCIL_API_KEY",        "DECENTD_CLIENT_CONFIG"};
   std::vector<std::string> warnings;
   if (!SettingOfCompose(kEvaluators).empty()) {
     warnings.push_back(
