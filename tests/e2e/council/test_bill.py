@@ -150,11 +150,12 @@ class Bound(Council):
 
     def test_an_api_key_with_a_server_that_omits_usage(self):
         self.start(None, keys=True)
-        body = question("Why? silent judge-silent", members=["alice"])
+        body = question("Why? silent", members=["alice"])
         codes = []
-        while len(codes) < 12 and "insufficient_quota" not in codes:
+        while len(codes) < 200 and "insufficient_quota" not in codes:
             codes.append(error_code(self.cluster.call("POST", CHAT, body, **authorized("poor"))[2]))
         self.assertEqual((codes[0], codes[-1]), (None, "insufficient_quota"))
+        self.assertLessEqual(self.models.usd(), 0.03)
         self.assertEqual({bill.limit for bill in self.models.bills if bill.kind == ANSWER}, {None})
 
     def ask_with_retries(self, number, fault, key):
