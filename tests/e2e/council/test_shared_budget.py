@@ -168,7 +168,8 @@ class Questions(Council):
     def test_a_document_is_paid_only_if_its_round_can_end(self):
         council = self.start(1)
         for tokens in 130_000, 100_000:
-            error = council.run("ask", "-", text="abc " * tokens, expect=FAILED).stderr
+            report = council.run("ask", "-", "--details", text="abc " * tokens, expect=FAILED)
+            error = re.search("over budget: .*", report.stdout)[0]
             needed, left, estimated = map(float, re.findall(r"\$([\d.]*\d)", error)[:3])
             self.assertTrue(left == 1 < needed < estimated, error)
             self.assertNotIn("midnight", error)
@@ -211,6 +212,7 @@ class Tables(Council):
 
     def test_concurrent_tables_end_when_the_money_does(self):
         council = self.start(0)
+        self.models.accepts_any_text = True
         for seed in range(test_spending.SEEDS):
             chance = random.Random(seed)
             council.leave(budget := chance.uniform(0.2, 0.8))
