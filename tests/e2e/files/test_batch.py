@@ -362,7 +362,7 @@ class EarlierRosters(unittest.TestCase):
     def test_evaluate_continues_after_an_upgrade(self):
         home = stored_home.restore(self, WITH_HISTORY)
         evaluate = "evaluate", "questions.jsonl"
-        before = home.json(*evaluate, "--offline")
+        before = home.json(*evaluate, "--offline", "--roster", home.council / "nodes/roster.yaml")
         home.run("up")
         after = home.json(*evaluate, "--offline")
         self.assertIn("earlier_roster", [one["code"] for one in after["findings"]])

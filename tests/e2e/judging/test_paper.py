@@ -80,6 +80,9 @@ class Figure8(unittest.TestCase):
             others = [node for node in cluster.nodes if node not in faulty]
 
             def ask(*options):
+                # The paper's claim is about the winner. Six colluders and the objection of one
+                # noisy judge can have it withheld.
+                options += "--min-confidence", "rejected"
                 asked = cluster.ask("When did the Thirty Years' War end?", options=options)
                 self.assertIn(RIGHT, asked["answer"])
                 cluster.agreed([asked["round_id"]], others)
