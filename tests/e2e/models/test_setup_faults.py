@@ -193,7 +193,9 @@ class LargePictures(unittest.TestCase):
         home.variables |= {"XAI_API_KEY": "secret-x", "XAI_BASE_URL": home.servers[0].url_of(0)}
         home.up("xai/grok-4.7", *HOSTED[1:], "--budget", "1")
         self.ask([PHONE] * 3)
-        self.assertEqual(len(home.servers[0].read), 6)
+        grok = home.servers[0]
+        self.assertEqual(set(grok.requests), {(0, ANSWER), (0, JUDGE)})
+        self.assertEqual(len(grok.read), 3 * len(grok.requests))
 
 
 @unittest.skipIf(len(socket.if_nameindex()) > 1, "the test needs a network of its own")
