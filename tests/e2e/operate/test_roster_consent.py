@@ -300,7 +300,7 @@ class WorkingCouncil(unittest.TestCase):
         found(members)
         alice.run("ask", QUESTION)
         alice.run("backup", "--out", alice.home / "backup")
-        later = alice.json("ask", QUESTION)["round_id"]
+        later = hub.json("ask", QUESTION)["round_id"]  # the only model's node would keep it local
 
         def change(epoch):
             line = hub.json("roster", "propose", "--set", f"patience_min=1{epoch}s")["line"]
