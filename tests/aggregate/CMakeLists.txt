@@ -25,7 +25,8 @@ if(NOT CMAKE_CXX_FLAGS_${build_type} MATCHES "-fsanitize")
     list(APPEND sources --source ${source})
   endforeach()
   # The libraries provide the roster. All objects of the aggregation come from the sources above.
-  pkg_check_modules(same_bits REQUIRED absl_statusor absl_str_format libsodium libcrypto)
+  pkg_check_modules(same_bits REQUIRED absl_statusor absl_str_format libsodium libcrypto
+                    libutf8proc re2)
   list(TRANSFORM same_bits_LDFLAGS PREPEND --link=)
   if(TARGET library_headers)
     list(PREPEND same_bits_LDFLAGS --link=$<TARGET_FILE:test_headers> --link=-Wl,--gc-sections)
@@ -34,7 +35,8 @@ if(NOT CMAKE_CXX_FLAGS_${build_type} MATCHES "-fsanitize")
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/same_bits.py
                    --root ${PROJECT_SOURCE_DIR} --golden ${CMAKE_CURRENT_SOURCE_DIR}/golden
                    ${sources} --link $<TARGET_OBJECTS:golden_transcript>
-                   --link $<TARGET_FILE:core> --link $<TARGET_FILE:crypto> ${same_bits_LDFLAGS})
+                   --link $<TARGET_FILE:core> --link $<TARGET_FILE:crypto>
+                   --link $<TARGET_FILE:process> --link $<TARGET_FILE:text> ${same_bits_LDFLAGS})
   set_tests_properties(aggregate_same_bits_test PROPERTIES LABELS unit TIMEOUT 900)
   decentd_release_tests(aggregate_same_bits_test)
 endif()
