@@ -52,7 +52,7 @@ OF_COUNCIL = {
     "evidence ls": [""],
     "hook install": [""],
     "hook log": [""],
-    "judge": ["Q? --answer 1648 --answer Never."],
+    "judge": ["Q? --answer-file answer --answer-file right"],  # a tie would draw two lots
     "key show": [""],
     "keys list": [""],
     "members": [""],
@@ -164,6 +164,7 @@ class OneText(WithBoth):
         cls.models.play("agreed")
         home.up(*(f"{name}@{cls.models.url_of(i)}" for i, name in enumerate(MODELS)), "--no-test")
         (home.path / "answer").write_text("In 1658.")
+        (home.path / "right").write_text("In 1648.")
         (home.path / "change.diff").write_text(DIFF)
         (home.path / "rows.csv").write_text("question,answer\nWhen?,1648\n")
         tool = {"type": "function", "function": {"name": "shell"}}
@@ -191,6 +192,7 @@ class OneText(WithBoth):
         yield "solo", last("ask", "Q?", "-m", "alice")
         yield "check", last("check", "Q?", "--answer-file", "answer")
         yield "judged", last("judge", "Q?", "--answer", "In 1648.", "--answer", "Never.")
+        yield "tied", last("judge", "Q?", "--answer", "1648", "--answer", "Never.")
         yield "review", last("review", "--file", "change.diff")
         yield "hook", last("hook", text=json.dumps(event("make install")))
         call = {"id": "1", "type": "function", "function": {"name": "shell", "arguments": "{}"}}
@@ -286,6 +288,20 @@ class OneText(WithBoth):
         proof = self.home.path / "PROOF"
         proof.write_bytes(proof.read_bytes().replace(b"1648", b"1658"))
         self.assertEqual(self.home.run("verify", "PROOF", expect=INVALID).stdout, "")
+
+    def test_the_best_answer_of_a_tie_is_named_as_random(self):
+        essays = [("Hello.", "", 18), ("Hi there.", "", 18), ("Welcome.", "", 18)]
+        for scene, line, tied in (
+            (WITHOUT_TIE, "judge Q? --answer 1648 --answer Never.", 2),
+            (WITHOUT_TIE, "judge Q? --answer-file answer --answer-file right", 0),
+            (essays, "ask Q? --wait-for-all", 3),
+            ([("Hello.", "", 20), *essays[1:]], "ask Q? --wait-for-all", 0),
+        ):
+            with self.subTest(line=line, tied=tied):
+                self.models.play(scene)
+                text = " ".join(self.piped(*line.split())[1].split())
+                self.assertIn("best of", text)
+                self.assertEqual(re.findall(r"(\d) tied.*random", text), [str(tied)] * (tied > 0))
 
     def test_an_essay_has_one_level(self):
         essay = self.rounds["hello"]

@@ -107,10 +107,16 @@ class RoundOutcome {
     std::vector<std::string> facts{AgreementWithoutLevel()};
     if (summary_ && !summary_->headline.empty()) facts = FactsOfHeadline(summary_->headline);
     facts.push_back(names_(report_.winner->name));
-    for (std::string fact : {LowPoints(), Calls(), Judges(), Merge()}) {
+    for (std::string fact : {Tie(), LowPoints(), Calls(), Judges(), Merge()}) {
       if (!fact.empty()) facts.push_back(std::move(fact));
     }
     return facts;
+  }
+
+  // Without it, "best of 3" would credit the judges with the lot's choice.
+  std::string Tie() const {
+    const bool named_best = of_client() || report_.confidence.basis == Basis::kGoodScores;
+    return named_best && report_.tie > 0 ? Concat(*report_.tie, " tied, chosen at random") : "";
   }
 
   std::string LowPoints() const {
