@@ -18,6 +18,8 @@ BASH = "bash", "--norc", "--noediting"
 SHELLS = BASH, ("zsh", "-f", "+o", "zle"), ("dash",)
 ASK = "decentctl ask -q -m gpt Secret"
 CHECK, WIDEN = "decentctl check -m decent", "decentctl ask -c -m decent Why"
+# Its processes have session 0, because their session's leader is outside.
+SANDBOX = "unshare", "--map-root-user", "--pid", "--fork", "--mount-proc"
 
 
 class Shell(Terminal):
@@ -64,6 +66,14 @@ class TwoMembers(unittest.TestCase):
 
     def script(self, text):
         (self.home.path / "script").write_text(text + "\n")
+
+    def run_in_sandbox(self, line):
+        """Process 1 runs the line. Returns the status."""
+        if subprocess.run([*SANDBOX, "true"], check=False).returncode != 0:
+            self.skipTest("the test needs the right to create a user namespace")
+        command = [*SANDBOX, "sh", "-c", f"{line}; exit"]
+        how = {"env": self.variables, "cwd": self.home.path, "stdin": subprocess.DEVNULL}
+        return subprocess.run(command, **how, capture_output=True, check=False).returncode
 
     def test_each_shell_asks_with_the_title(self):
         for command in SHELLS:
@@ -123,6 +133,29 @@ class TwoMembers(unittest.TestCase):
                 self.private.prompts.clear()
                 self.assertEqual(shell.enter(line), (OK, None))
                 self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*More$")
+
+    def test_a_script_in_session_0_continues_its_own_answer(self):
+        more = "decentctl ask -c More"
+        for text in f"{ASK}; {more}; exit", f"{ASK}; exec {more}":
+            with self.subTest(text):
+                self.script(text)
+                self.private.prompts.clear()
+                self.assertEqual(self.run_in_sandbox("sh script"), OK)
+                self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*More$")
+                self.assertFalse(self.is_shared())
+
+    def test_a_script_in_session_0_does_not_continue_another_program_s_answer(self):
+        public, more = "decentctl ask -q Public --wait-for-all", "decentctl ask -c Secret too"
+        for line in (
+            f"sh -c '{public}; exit'; sh -c '{more}; exit'",
+            f'sh -c \'{ASK}; sh -c "{public}; exit"; {more}; exit\'',
+            f"sh -c '{public}; setsid -w {ASK}; {more}; exit'",
+            f"{public}; {more}",  # process 1 also adopts the commands of scripts that have ended
+        ):
+            with self.subTest(line):
+                self.assertEqual(self.run_in_sandbox(line), ERROR)
+                self.assertIn("Public", json.dumps(self.other.prompts))
+                self.assertFalse(self.is_shared())
 
     def test_an_ordinary_day_asks_one_question(self):
         first, second, asked = self.shell(), self.shell(), []

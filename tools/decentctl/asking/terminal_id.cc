@@ -75,11 +75,14 @@ bool IsStartedByGit() {
 
 CommandOrigin OriginOfCommand() {
   const ProcessStat self = StatOfProcess("self");
-  // The session is 0 if its leader is outside this container.
-  if (self.pid.empty() || self.session == "0") return {};
+  if (self.pid.empty()) return {};
   const ProcessStat parent = StatOfProcess(self.parent);
+  // All sessions whose leaders are outside this container have the number 0, as has the kernel's
+  // first one. They count as one, which only adds doubts. Process 1 adopts the orphans of them all.
+  const bool may_be_adopted = self.session == "0" && parent.pid == "1";
+  const bool has_parent = parent.session == self.session && !may_be_adopted;
   return {.session = Concat(SpaceOfProcesses(), "-", self.session),
-          .parent = KeyOfProcess(parent.session == self.session ? parent : self),
+          .parent = KeyOfProcess(has_parent ? parent : self),
           .self = KeyOfProcess(self)};
 }
 
