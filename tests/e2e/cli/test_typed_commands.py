@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import shlex
 import subprocess
 import types
 import unittest
@@ -67,13 +68,11 @@ class TwoMembers(unittest.TestCase):
     def script(self, text):
         (self.home.path / "script").write_text(text + "\n")
 
-    def run_in_sandbox(self, line):
-        """Process 1 runs the line. Returns the status."""
+    def enter_in_sandbox(self, line):
+        """As Shell.enter. Process 1 of a new sandbox runs the line."""
         if subprocess.run([*SANDBOX, "true"], check=False).returncode != 0:
             self.skipTest("the test needs the right to create a user namespace")
-        command = [*SANDBOX, "sh", "-c", f"{line}; exit"]
-        how = {"env": self.variables, "cwd": self.home.path, "stdin": subprocess.DEVNULL}
-        return subprocess.run(command, **how, capture_output=True, check=False).returncode
+        return self.shell().enter(shlex.join([*SANDBOX, "sh", "-c", f"{line}; exit"]))
 
     def test_each_shell_asks_with_the_title(self):
         for command in SHELLS:
@@ -136,11 +135,15 @@ class TwoMembers(unittest.TestCase):
 
     def test_a_script_in_session_0_continues_its_own_answer(self):
         more = "decentctl ask -c More"
-        for text in f"{ASK}; {more}; exit", f"{ASK}; exec {more}":
+        for text in (
+            f"{ASK}; {more}; exit",
+            f"{ASK}; exec {more}",
+            f"decentctl ask Public; sh -c '{ASK}; exec {more}'; exit",
+        ):
             with self.subTest(text):
                 self.script(text)
                 self.private.prompts.clear()
-                self.assertEqual(self.run_in_sandbox("sh script"), OK)
+                self.assertEqual(self.enter_in_sandbox("sh script"), (OK, None))
                 self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*More$")
                 self.assertFalse(self.is_shared())
 
@@ -153,9 +156,14 @@ class TwoMembers(unittest.TestCase):
             f"{public}; {more}",  # process 1 also adopts the commands of scripts that have ended
         ):
             with self.subTest(line):
-                self.assertEqual(self.run_in_sandbox(line), ERROR)
+                self.assertEqual(self.enter_in_sandbox(line)[0], ERROR)
                 self.assertIn("Public", json.dumps(self.other.prompts))
                 self.assertFalse(self.is_shared())
+
+    def test_a_person_in_session_0_is_offered_its_last_conversation(self):
+        self.script(f"decentctl ask -q Public; sh -c '{ASK}; exit'; decentctl ask -c More; exit")
+        status, question = self.enter_in_sandbox("sh script")
+        self.assertEqual((status, '"Secret"' in question), (ERROR, True))
 
     def test_an_ordinary_day_asks_one_question(self):
         first, second, asked = self.shell(), self.shell(), []

@@ -89,7 +89,9 @@ CommandOrigin OriginOfCommand() {
 std::string IdOfTerminal() {
   const CommandOrigin origin = OriginOfCommand();
   if (origin.session.empty()) return "";
-  const ProcessStat leader = StatOfProcess(StatOfProcess("self").session);
+  const std::string session = StatOfProcess("self").session;
+  // Session 0 has no leader, and lasts as long as process 1.
+  const ProcessStat leader = StatOfProcess(session == "0" ? "1" : session);
   const ProcessKey owner = leader.pid.empty() ? origin.parent : KeyOfProcess(leader);
   return Concat(SpaceOfProcesses(), "-", owner.pid, "-", owner.start);
 }

@@ -11,7 +11,7 @@ namespace decentd {
 // A command without a parent in its session counts as its own parent.
 CommandOrigin OriginOfCommand();
 
-// Names the session by its leader, or by the command's parent if no leader is visible. It has only
+// Names the session by its leader, or by the command's parent if the leader has ended. It has only
 // digits, letters and hyphens. Empty if the session is unknown.
 std::string IdOfTerminal();
 
