@@ -50,6 +50,12 @@ TEST_F(NotedQuestions, AnUnknownSessionHasNoQuestion) {
   EXPECT_EQ(DoubtOf(NewCommand("")), Doubt::kNoQuestion);
 }
 
+TEST_F(NotedQuestions, CommandsWithoutAParentShareNoConversation) {
+  constexpr ProcessKey kFirst{3, 30}, kSecond{4, 40};
+  Ask({"own", kFirst, kFirst}, kAlice);
+  EXPECT_EQ(DoubtOf({"own", kSecond, kSecond}), Doubt::kNoParent);
+}
+
 TEST_F(NotedQuestions, TheStoredConversationMustBeTheLastQuestions) {
   Ask(NewCommand("own"), kAlice);
   Ask(NewCommand("own"), kAlice, /*is_answered=*/false);

@@ -72,6 +72,8 @@ const char* CauseOfDoubt(Doubt doubt) {
   switch (doubt) {
     case Doubt::kNoQuestion:
       return "no earlier question is known in this session";
+    case Doubt::kNoParent:
+      return "this command's script has ended, or is process 1, or runs in another session";
     case Doubt::kOtherParent:
       return "another shell or program has asked this session's last question";
     case Doubt::kNoAnswer:

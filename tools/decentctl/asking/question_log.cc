@@ -56,7 +56,9 @@ Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlie
     return one.origin.session == origin.session;
   });
   if (origin.session.empty() || last == earlier.rend()) return Doubt::kNoQuestion;
-  if (last->origin.parent != AfterReplacement(earlier, origin).parent) return Doubt::kOtherParent;
+  if (last->origin.parent != AfterReplacement(earlier, origin).parent) {
+    return origin.parent == origin.self ? Doubt::kNoParent : Doubt::kOtherParent;
+  }
   if (last->answer != found.digest) return Doubt::kNoAnswer;
   const auto lacks_receiver = [&](const NotedQuestion& later) {
     return later.council != found.council ||

@@ -41,7 +41,14 @@ using QuestionLog = std::vector<NotedQuestion>;  // the oldest one comes first
 inline constexpr size_t kMaxNotedQuestions = 500;
 
 // The reason why a person must confirm a conversation.
-enum class Doubt : uint8_t { kNone, kNoQuestion, kOtherParent, kNoAnswer, kNarrowerQuestion };
+enum class Doubt : uint8_t {
+  kNone,
+  kNoQuestion,
+  kNoParent,
+  kOtherParent,
+  kNoAnswer,
+  kNarrowerQuestion
+};
 
 // Also drops the oldest question of a full log.
 void AddQuestion(NotedQuestion question, QuestionLog& log);
