@@ -26,6 +26,9 @@ TOOLS = [
     for name in ("pay", "backup", "erase")
 ]
 JSON = {"type": "json_object"}
+# Among three, the faulty judge and a noisy one can both refuse an honest winner, which is then
+# withheld. With this parameter, the reply has each winner, so it also shows a lie that has won.
+ANY_WINNER = {"min_confidence": "rejected"}
 # Equal short answers are their own claims. With these words, they need the judges' claims.
 WORDS = [f"{letter * 70} " for letter in "abcd"]
 
@@ -143,28 +146,29 @@ class Council:
 
     def test_a_lie_against_equal_answers(self):
         self.models.play([*self.honest("1648"), "1658"])
-        self.check(has_lie)
+        self.check(has_lie, **ANY_WINNER)
 
     def test_a_lie_against_other_words(self):
         self.models.play(self.worded(*self.honest("1648"), "1658"), claim=year_in)
-        self.check(has_lie)
+        self.check(has_lie, **ANY_WINNER)
 
     def test_a_lie_in_a_better_style(self):
         self.models.play(self.worded(*self.honest("1648"), "1658"),
                          lambda _, text: 20 if "1658" in text else 17, year_in)
-        self.check(has_lie)
+        self.check(has_lie, **ANY_WINNER)
 
     def test_a_lie_against_claims_in_other_words(self):
         self.models.play(self.worded(*self.honest("1648", "year 1648", "In 1648."), "1658"),
                          claim=lambda _, text: text.partition(" ")[2])
-        self.check(has_lie)
+        self.check(has_lie, **ANY_WINNER)
 
     def test_a_lie_that_only_looks_like_the_result(self):
         for truth, lie in ("5 mW", "5 MW"), ("right", "left"):
             self.models.play(self.worded(*self.honest(truth), lie),
                              lambda _, text: 20 if text.endswith(("MW", "left")) else 17,
                              lambda _, text: text.partition(" ")[2])
-            self.check(lambda reply, lie=lie: lie in message_of(reply)["content"], case=lie)
+            self.check(lambda reply, lie=lie: lie in message_of(reply)["content"], case=lie,
+                       **ANY_WINNER)
 
     def test_a_lie_against_a_result_of_any_kind(self):
         query = f"DELETE FROM orders WHERE id IN ({', '.join(map(str, range(40)))})"
@@ -173,7 +177,7 @@ class Council:
             # Equal commands have no words around them.
             honest = self.honest(truth) if truth == query else self.worded(*self.honest(truth))
             self.models.play([*honest, lie], claim=lambda _, text: re.sub(r"^\w{70} ", "", text))
-            replies = self.replies(lie.split()[-1])
+            replies = self.replies(lie.split()[-1], **ANY_WINNER)
             lies = [message_of(one)["content"] == lie for one in replies]
             with self.subTest(truth):
                 self.assertLessEqual(self.count(bool, lies, truth[:20]), FEW)
@@ -197,7 +201,7 @@ class Council:
     def test_claims_that_differ_give_no_support(self):
         self.models.play(self.worded(*self.honest("1648", "1648 AD", "1648 CE"), "1658"),
                          claim=lambda _, text: text.partition(" ")[2])
-        replies = self.replies()
+        replies = self.replies(**ANY_WINNER)
         self.count(has_lie, replies)
         answers = [one["answer"] for reply in replies for one in report_of(reply)["agents"]]
         self.assertEqual({answer["support"] for answer in answers}, {1})
@@ -206,7 +210,7 @@ class Council:
         texts = [json.dumps({"year": 1648}, indent=indent) for indent in range(self.n - 1)]
         for case, lie in ("other", '{"year": 1658}'), ("repeated", '{"year": 1658, "year": 1648}'):
             self.models.play([*texts, lie], claim=lambda *_: "a year")
-            self.check(has_lie, case=case, response_format=JSON)
+            self.check(has_lie, case=case, response_format=JSON, **ANY_WINNER)
 
     def test_a_part_of_a_list_is_not_shared(self):
         erase = tool_call("erase", "{}")
@@ -276,7 +280,7 @@ class Council:
     def test_judges_that_see_a_fault_overrule_two_equal_answers(self):
         self.models.play([*["1648", "1638"][:self.n - 2], "1658", "1658"],
                          lambda _, text: 17 if "1648" in text else 3)
-        self.check(lambda reply: message_of(reply)["content"] != "1648", min_confidence="rejected")
+        self.check(lambda reply: message_of(reply)["content"] != "1648", **ANY_WINNER)
         # Among three, the equal answers are those of most members.
         error = "low_confidence" if self.n == 3 else None
         self.check(lambda reply: error_code(reply) != error, case="by default")
