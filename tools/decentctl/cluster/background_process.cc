@@ -114,7 +114,10 @@ absl::Status BackgroundProcess::Start(std::vector<std::string> command,
 
 absl::Status StopProcesses(const std::vector<BackgroundProcess>& processes) {
   for (const BackgroundProcess& process : processes) {
-    if (const auto pid = process.Pid(); pid && kill(*pid, SIGTERM) != 0 && errno != ESRCH) {
+    const auto pid = process.Pid();
+    if (!pid) continue;
+    // A paused process needs SIGCONT. During its exit, this signal would hang a leak checker.
+    if ((kill(*pid, SIGCONT) != 0 || kill(*pid, SIGTERM) != 0) && errno != ESRCH) {
       return absl::ErrnoToStatus(errno, Concat("cannot stop process ", *pid));
     }
   }
@@ -125,7 +128,7 @@ absl::Status StopProcesses(const std::vector<BackgroundProcess>& processes) {
         return absl::DeadlineExceededError(
             Concat("process ", *pid, " continues after SIGKILL; check the disk"));
       }
-      kill(*pid, absl::Now() > deadline ? SIGKILL : SIGCONT);
+      if (absl::Now() > deadline) kill(*pid, SIGKILL);
       absl::SleepFor(absl::Milliseconds(10));
     }
     unlink(process.pid_file.c_str());
