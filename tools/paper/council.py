@@ -26,6 +26,7 @@ CRITERIA = (  # of a new roster
     "logical_inconsistency",
 )
 MAX_POINTS = 20.0
+ENDING_SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 PAPERS_RULE, DEFAULT_RULE = "geometric_median", "members_first"
 ASK = "ask", "--min-confidence=rejected"  # the paper counts each winner
 PATIENCE_SECONDS = 600  # a busy machine only slows the run
@@ -221,20 +222,26 @@ class Council:
             LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
             if os.getppid() != parent:
                 os._exit(1)
+            signal.pthread_sigmask(signal.SIG_UNBLOCK, ENDING_SIGNALS)
 
         # The user's settings, proxies and stored conversations stay out of the run.
         kept = {key: os.environ[key] for key in ("PATH", "LD_LIBRARY_PATH") if key in os.environ}
-        process = subprocess.Popen(
-            command,
-            stdin=subprocess.DEVNULL,
-            stdout=output,
-            stderr=errors,
-            cwd=self._folder,
-            env=kept | {"HOME": str(self._folder)},
-            start_new_session=True,  # only this script receives Ctrl-C
-            preexec_fn=end_with_parent,
-        )
-        self._cleanup.callback(end, process)
+        # A signal before the callback would leave the process running while its folder is deleted.
+        signal.pthread_sigmask(signal.SIG_BLOCK, ENDING_SIGNALS)
+        try:
+            process = subprocess.Popen(
+                command,
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=errors,
+                cwd=self._folder,
+                env=kept | {"HOME": str(self._folder)},
+                start_new_session=True,  # only this script receives Ctrl-C
+                preexec_fn=end_with_parent,
+            )
+            self._cleanup.callback(end, process)
+        finally:
+            signal.pthread_sigmask(signal.SIG_UNBLOCK, ENDING_SIGNALS)
         return process
 
 
@@ -245,12 +252,11 @@ def end(process: subprocess.Popen[bytes]) -> None:
 
 def exit_on_signals() -> None:
     """After Ctrl-C, SIGTERM or SIGHUP, the script unwinds, and so deletes its councils."""
-    signals = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
     def leave(number: int, _: object) -> None:
-        for one in signals:
+        for one in ENDING_SIGNALS:
             signal.signal(one, signal.SIG_IGN)
         sys.exit(128 + number)
 
-    for one in signals:
+    for one in ENDING_SIGNALS:
         signal.signal(one, leave)

@@ -32,6 +32,26 @@ with council.Council.running(programs, 1, [council.script_of([[10] * 5])]):
     print("running", flush=True)
     signal.pause()
 """
+ENDS_WHILE_A_DAEMON_STARTS = """
+import os, pathlib, signal, subprocess, sys, council
+council.exit_on_signals()
+start, daemons = subprocess.Popen, []
+
+def start_and_signal(command, **how):
+    process = start(command, **how)
+    if str(command[0]) == sys.argv[1]:
+        daemons.append(process)
+        os.kill(os.getpid(), signal.SIGTERM)
+    return process
+
+subprocess.Popen = start_and_signal
+programs = council.Programs(*map(pathlib.Path, sys.argv[1:]))
+try:
+    with council.Council.running(programs, 1, [council.script_of([[10] * 5])]):
+        pass
+finally:
+    print(*(one.returncode for one in daemons))
+"""
 
 
 def processes_in(folder):
@@ -98,6 +118,14 @@ class SmallCouncil(unittest.TestCase):
                 run.send_signal(number)
             wait_until(lambda: not processes_in(self.folder), "the daemons end")
             self.assertEqual(any(self.folder.iterdir()), number == signal.SIGKILL)
+
+    def test_a_starting_daemon_ends_before_its_folder_is_deleted(self):
+        command = [sys.executable, "-Bc", ENDS_WHILE_A_DAEMON_STARTS, *self.programs]
+        variables = {**os.environ, "TMPDIR": str(self.folder)}
+        done = subprocess.run(command, cwd=PAPER, env=variables, capture_output=True, check=False)
+        self.assertEqual(done.returncode, 128 + signal.SIGTERM, done)
+        self.assertEqual(done.stdout.split(), [b"%d" % -signal.SIGKILL])
+        self.assertEqual(list(self.folder.iterdir()), [])
 
     def test_wrong_scores_are_rejected_before_a_daemon_starts(self):
         file, valid = self.folder / "scores.csv", (PAPER / "table1.csv").read_text()
