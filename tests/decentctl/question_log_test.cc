@@ -29,6 +29,12 @@ class NotedQuestions : public testing::Test {
     return DoubtAbout(found_, QuestionsBefore(log_, origin.self.pid, origin), origin);
   }
 
+  // As `ask --continue` after a confirmation.
+  void Continue(const CommandOrigin& origin) {
+    Ask(origin, found_.receivers);
+    log_.back().is_confirmed = true;
+  }
+
   uint64_t last_id_ = 1000;
   QuestionLog log_;
   FoundAnswer found_;
@@ -77,6 +83,37 @@ TEST_F(NotedQuestions, EachLaterQuestionNeedsAllReceivers) {
   Ask(NewCommand("own"), kAlice);
   Ask(NewCommand("other"), kAliceAndBob, /*is_answered=*/true, "work");
   EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerQuestion);
+}
+
+TEST_F(NotedQuestions, EachEarlierQuestionNeedsAllReceiversUntilAConfirmation) {
+  for (const ProcessKey& asker : {kShell, kScript}) {
+    Ask(NewCommand("own", asker), kAlice);
+    for (int helpers = 0; helpers < 3; ++helpers) {
+      Ask(NewCommand("own"), kAliceAndBob);
+      EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerBefore);
+    }
+    Continue(NewCommand("own"));
+    Ask(NewCommand("own"), kAliceAndBob);
+    EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+  }
+}
+
+TEST_F(NotedQuestions, AScriptsConfirmationDoesNotCountForItsShell) {
+  Ask(NewCommand("own"), kAlice);
+  const ProcessKey script = NewCommand("own").self;
+  Ask(NewCommand("own", script), kAliceAndBob);
+  EXPECT_EQ(DoubtOf(NewCommand("own", script)), Doubt::kNone);
+  Continue(NewCommand("own", script));
+  Ask(NewCommand("own"), kAliceAndBob);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerBefore);
+}
+
+TEST_F(NotedQuestions, OnlyTheSessionsEarlierQuestionsToThisCouncilCount) {
+  Ask(NewCommand("other"), kAlice);
+  Ask(NewCommand("own"), kAlice, /*is_answered=*/true, "work");
+  Ask(NewCommand("own"), {}, /*is_answered=*/false);
+  Ask(NewCommand("own"), kAliceAndBob);
+  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
 }
 
 TEST_F(NotedQuestions, AShellThatBecomesItsLastCommandRemainsTheParent) {

@@ -40,7 +40,7 @@ from fake_model import ANSWER, JUDGE, schema_in_prompt, text_of
 from finders import usual_findings
 from hook_events import WaryJudges
 from http_cluster import HttpCluster
-from programs import decentctl, decentctl_json
+from programs import decentctl, decentctl_json, forget_questions
 
 GPT, CLAUDE = "openai/gpt-6.1-sol", "anthropic/claude-sonnet-5-5"
 ROUTED_GPT, GROK = "openrouter/openai/gpt-6.1-sol", "xai/grok-4.7"
@@ -288,6 +288,7 @@ class CachingCouncil:
         """Asks about a new document of so many tokens, and continues after each pause."""
         document = self.folder / "document.txt"
         document.write_text(words(tokens, len(self.models.charges)))
+        forget_questions()
         self.ask("Summarise this.", "--file", document, *options)
         for turn in range(1, turns):
             self.skip(pause)

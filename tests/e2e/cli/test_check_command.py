@@ -12,7 +12,7 @@ from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
 from http_client import get
 from office_files import docx, paragraph
 from picture_files import png
-from programs import decentctl, decentctl_json
+from programs import decentctl, decentctl_json, forget_questions
 from ranking_models import RankingModels, rank_only
 from tallies import counted
 from terminal import Terminal
@@ -61,6 +61,7 @@ class Clinic(unittest.TestCase):
 
     def setUp(self):
         self.models.reset()
+        forget_questions(self.home.variables)
 
     def terminal(self, *words):
         command = [self.home.decentctl, *words]
@@ -172,7 +173,7 @@ class Clinic(unittest.TestCase):
 
         self.home.run("ask", "-m", "gpt", "Another topic?")
         self.assertNotIn("fix that", self.check(first, "-m", "decent").stdout)
-        self.assertEqual(len(self.follow()[1]), 3)
+        self.assertEqual(len(self.follow("-c", "-m", "gpt")[1]), 3)
 
         rows = counted(lambda: self.home.json("members"))["data"]
         self.assertGreaterEqual(rows[0]["check_answers"] - rows[0]["check_won"], 2)

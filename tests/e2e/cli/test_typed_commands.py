@@ -11,6 +11,7 @@ import unittest
 from exit_statuses import ERROR, OK
 from fake_model import ANSWER
 from finders import Finders
+from programs import forget_questions
 from terminal import Terminal
 from up_home import Home
 
@@ -68,11 +69,11 @@ class TwoMembers(unittest.TestCase):
     def script(self, text):
         (self.home.path / "script").write_text(text + "\n")
 
-    def enter_in_sandbox(self, line):
+    def enter_in_sandbox(self, line, *wrapper):
         """As Shell.enter. Process 1 of a new sandbox runs the line."""
         if subprocess.run([*SANDBOX, "true"], check=False).returncode != 0:
             self.skipTest("the test needs the right to create a user namespace")
-        return self.shell().enter(shlex.join([*SANDBOX, "sh", "-c", f"{line}; exit"]))
+        return self.shell().enter(shlex.join([*SANDBOX, *wrapper, "sh", "-c", f"{line}; exit"]))
 
     def test_each_shell_asks_with_the_title(self):
         for command in SHELLS:
@@ -115,6 +116,56 @@ class TwoMembers(unittest.TestCase):
         line = "decentctl ask -q Public; sh script; decentctl ask -c Secret too"
         status, question = self.shell().enter(line)
         self.assertEqual((status, '"Secret"' in question, self.is_shared()), (ERROR, True, False))
+
+    def test_a_helper_s_question_does_not_take_a_private_follow_up(self):
+        helper, more = "decentctl ask -q Public --wait-for-all", "decentctl ask -c Secret too"
+        for before in (
+            f"{ASK}; bash -c 'cd .; {helper}'",
+            f"{ASK}; helper() {{ {helper}; }}; helper; helper",
+            f"timeout 99 {ASK}; sh -c 'exec {helper}'",
+            f"{ASK}; sh -c '{helper}; decentctl ask -c More; exit'; env {helper}",
+        ):
+            with self.subTest(before):
+                status, question = self.shell().enter(f"{before}; {more}")
+                self.assertEqual((status, '"Public"' in question), (ERROR, True))
+                self.script(f"{before}; {more}")
+                self.assertEqual(self.shell().enter("setsid -w bash script"), (ERROR, None))
+                self.assertFalse(self.is_shared())
+
+    def test_adopted_commands_do_not_share_a_private_follow_up(self):
+        # The subshell ends at once, and its command waits until process 1 has adopted it.
+        self.script('until grep -qx "PPid:.1" /proc/$$/status; do sleep 0.01; done; exec "$@"')
+        commands = ASK, "decentctl ask -q Public --wait-for-all", "decentctl ask -c Secret too"
+        orphans = [f"(sh script {one} &) 2>&1 | cat" for one in commands]
+        line = "; ".join([*orphans[:2], f"{orphans[2]} | grep -e --continue-from"])
+        self.assertEqual(self.enter_in_sandbox(line, "setsid"), (OK, None))
+        self.assertIn("Public", json.dumps(self.other.prompts))
+        self.assertFalse(self.is_shared())
+
+    def test_one_reply_moves_a_shell_to_a_wider_conversation(self):
+        shell, public, more = self.shell(), "decentctl ask -q Public", "decentctl ask -c More"
+        shell.enter(f"{ASK}; {public}; {more} --estimate; {public}")
+        self.assertEqual(shell.enter(more)[0], ERROR)
+        status, question = shell.enter(f"{public}; {more}", "y")
+        self.assertEqual((status, '"Public"' in question), (OK, True))
+        self.assertEqual(shell.enter(f"{more} && {public} && {more}"), (OK, None))
+        self.assertEqual(shell.enter(f"{ASK}; {WIDEN}", "y")[0], OK)
+        self.assertEqual(shell.enter(more), (OK, None))
+
+    def test_a_check_or_a_choice_follows_a_wider_question_without_a_reply(self):
+        for last in "decentctl check", WIDEN, "decentctl ask -c -m llama Why":
+            self.script(f"{ASK}; decentctl ask -q Public; {last}")
+            self.assertEqual(self.shell().enter("setsid -w bash script"), (OK, None), last)
+            self.assertFalse(self.is_shared())
+
+    def test_a_confirmed_check_brings_a_conversation_into_this_shell(self):
+        more = "decentctl ask -c Secret too"
+        for line, expected in (more, OK), (f"decentctl ask -q Public; {more}", ERROR):
+            self.shell().enter("decentctl ask -q -m gpt Mine")
+            shell = self.shell()
+            self.assertEqual(shell.enter(CHECK, "y")[0], OK)
+            self.assertEqual(shell.enter(line)[0], expected)
+            self.assertFalse(self.is_shared())
 
     def test_a_script_continues_its_own_answer_without_a_reply(self):
         shell, more = self.shell(), "decentctl ask -c More"
@@ -208,9 +259,11 @@ class TwoMembers(unittest.TestCase):
             ["check", "--wait-for-all"],
         ):
             with self.subTest(late):
+                forget_questions(self.variables)
                 self.home.run("ask", "Late", "--wait-for-all")
                 self.overlap(late)
-                self.home.run("ask", "-c", "Secret again")
+                choice = ["-m", "gpt"] * ("llama" in late)  # that question has left out gpt
+                self.home.run("ask", "-c", "Secret again", *choice)
                 self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*Secret again$")
                 self.assertFalse(self.is_shared())
 

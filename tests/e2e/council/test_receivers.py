@@ -90,7 +90,7 @@ class CouncilOfUp(unittest.TestCase):
             self.home.confirm("ask", "-c", "And?", expect=ERROR)
         self.assertEqual(self.hosted.requests, [])
         self.home.run("ask", *named, "And?", "--members", "erin")
-        self.home.run("ask", "-c", "And then?")
+        self.home.confirm("ask", "-c", "And then?")
         self.assertEqual(self.hosted.requests.count((1, ANSWER)), 2)
 
     def test_a_repeated_batch_keeps_the_chosen_model(self):

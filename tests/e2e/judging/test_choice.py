@@ -308,7 +308,8 @@ class Up(unittest.TestCase):
         home.run("ask", "-c", "And?", expect=ERROR)
         self.assertEqual(providers(), {0})
         self.assertEqual(names_in(home.ask("--continue-from", moved["round_id"])), ["bob"])
-        self.assertEqual(names_in(home.ask("--continue")), ["bob"])
+        home.run("ask", "-c", "And?", expect=ERROR)  # this script has also asked only alice
+        self.assertEqual(providers(), {1})
 
 
 if __name__ == "__main__":

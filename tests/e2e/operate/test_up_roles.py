@@ -156,7 +156,7 @@ class Roles(unittest.TestCase):
         self.assertEqual([node["name"] for node in again["nodes"]], ["alice", "bob"])
         self.assertFalse(home.json("roster", "show")["majority"])
         self.assertEqual(home.json("up", "--rule", "members_first")["rule"], "members_first")
-        self.assertTrue(home.json("ask", "-c", "And then?")["authenticated"])
+        self.assertTrue(home.json("ask", "-c", "And then?", "-m", "decent")["authenticated"])
 
 
 class Scripted(unittest.TestCase):

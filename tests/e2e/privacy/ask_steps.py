@@ -16,6 +16,11 @@ class Ask(Command):
         self.judge(outcome, self.if_asked(self.asked))
         self.remember(outcome, self.asked | self.shown(outcome)[1])
 
+    def in_helper(self):
+        """A helper asks a question of its own, after an answer to its caller."""
+        self.is_hidden = True
+        self.begin()
+
     def run_question(self):
         self.add_id_file()
         self.maybe(
@@ -69,6 +74,8 @@ class Ask(Command):
             return self.asked
         if talk.epoch != self.story.epoch:
             self.questions.add(Refusal.NEW_MEMBERS)
+        if any(not talk.may <= one.heard for one in self.seats.since_confirmed_by(self.seat)[:-1]):
+            self.refusals.add(Refusal.UNCONFIRMED)
         return self.continues([talk])[1]
 
     def follow_id(self):

@@ -4,6 +4,7 @@ import functools
 
 from command import Command
 from oracle import Refusal, Talk
+from seats import Question
 from step import Mishap
 
 
@@ -50,6 +51,9 @@ class Check(Command):
         talks = [one for one in self.story.talks if one.tokens == self.sent and not one.is_check]
         checked = self.certain or (talks[-1] if talks else None)
         self.note_id_file(checked and self.keep_check(checked, self.heard), self.asked)
+        if self.is_confirmed and not self.certain and "You may mean" in outcome.agreed_to:
+            meant = frozenset().union(*(one.may for one in self.shown(outcome)[0]))
+            self.seats.questions.append(Question(self.seat, meant, is_stored=None))
 
     def of_id(self):
         if not self.story.talks:

@@ -16,6 +16,7 @@ OWN_FLAGS |= {"--stdin", "--answer", "--answer-file"}
 OWN_FLAGS |= {"--dir", "--config", "--node", "--roster", "--api-key-file", "--tls-authority"}
 MISHAPS = [*list(Mishap)[1:], *[Mishap.INVALID] * 3, Mishap.MODELS_FAIL]
 FULL_DISK = "env", "--ignore-signal=XFSZ", "prlimit", "--fsize=0"
+HELPER = "sh", "-c", 'exec "$@"', "helper"  # the command keeps the parent of the helper
 
 
 class Command(Step):
@@ -26,6 +27,7 @@ class Command(Step):
         self.seats, self.seat = seats, seat or seats.draw(self.lot, number)
         self.certain = seats.certain_talk(self.seat)
         self.words, self.named_id = [], ""
+        self.is_hidden = self.is_confirmed = False  # as in Question
 
     def maybe(self, chance, *words):
         if self.lot.random() < chance:
@@ -88,7 +90,8 @@ class Command(Step):
         before = FULL_DISK if self.mishap is Mishap.FULL_DISK else ()
         if before:
             self.refusals.add(Refusal.NO_CONVERSATION)
-        command = [*self.seat.wrapper, *before, self.stage.home.decentctl, *self.words]
+        wrapper = HELPER if self.is_hidden else self.seat.wrapper
+        command = [*wrapper, *before, self.stage.home.decentctl, *self.words]
         story = self.story
 
         def action():
@@ -99,7 +102,8 @@ class Command(Step):
             return self.stage.run_script(command, story.variables, story.folder, **how)
 
         key = f"  # a key for {sorted(self.limit)}" if self.limit else ""
-        return self.perform(f"{self.seat}: decentctl {shlex.join(self.words)}{key}", action)
+        asker = f"a helper of {self.seat}" if self.is_hidden else self.seat
+        return self.perform(f"{asker}: decentctl {shlex.join(self.words)}{key}", action)
 
     def stops(self):
         """A detached command ends by itself, so Ctrl-C could reach the shell."""
@@ -110,8 +114,10 @@ class Command(Step):
         is_kept = self.mishap is not Mishap.FULL_DISK
         stores = talk and is_kept and not {"--no-history", "--estimate"} & set(self.words)
         heard = self.heard if is_kept and (is_stored or self.words[0] != "review") else frozenset()
-        question = Question(self.seat, meant, heard, talk, is_stored if stores else False)
-        self.seats.questions.append(question)
+        is_stored, is_confirmed = is_stored if stores else False, self.is_confirmed and bool(heard)
+        self.seats.questions.append(
+            Question(self.seat, meant, heard, talk, is_stored, self.is_hidden, is_confirmed)
+        )
 
     def expect_question(self, cause):
         """A person is asked, and a script gets an error."""
@@ -121,7 +127,7 @@ class Command(Step):
         """For a command without an id. `allow(tokens, members)` adds receivers in the ledger."""
         if not self.certain:
             self.refusals.add(Refusal.UNCONFIRMED)
-        is_confirmed = self.shown(outcome)[0]
+        self.is_confirmed = is_confirmed = bool(self.shown(outcome)[0])
         if self.calls and not is_confirmed and self.seats.needs_confirmation(self.seat):
             self.fault("MISSING CONFIRMATION")
         # A script means to share its own conversation. That needs an id too, but it is no leak.

@@ -36,13 +36,15 @@ TYPED = Seat(TERMINALS[0], "shell")
 
 @dataclasses.dataclass(frozen=True)
 class Question:
-    """An `ask`, a `review` or a `check --answer-file`."""
+    """An `ask`, a `review`, a `check --answer-file`, or a `check` that a person has confirmed."""
 
     seat: Seat
     meant: frozenset  # the members for which the user has meant it; a follow-up can be as private
     heard: frozenset = frozenset()  # the programs certainly know these receivers
     talk: Talk | None = None
     is_stored: bool | None = False  # its answer; None if the user cannot tell
+    is_hidden: bool = False  # a helper has asked it, and its caller does not know that
+    is_confirmed: bool = False  # a follow-up to which a person has agreed
 
 
 class Seats:
@@ -53,6 +55,7 @@ class Seats:
         self._usual, self._trap = lot.choice([SCRIPT, TYPED, TYPED]), lot.choice(TRAPS)
         self._has_one_terminal = has_one_terminal
         self._scripts = {}  # the one that runs in each terminal
+        self._starts = {}  # the number of questions before each script
         self.uses_id_file = uses_id_file
         self.questions = []
         self.of_id_file = Question(SCRIPT, frozenset())  # the last command that had to write it
@@ -83,25 +86,40 @@ class Seats:
             shell.enter("exit")
         if script not in (None, self._scripts.get(seat.session)):
             shell.start_script()
+            self._starts[seat] = len(self.questions)
         self._scripts[seat.session] = script
         return shell
 
-    def since_last_of(self, seat):
+    def since_last_of(self, seat, skips_hidden=False):
         """The session's last question, and all later ones. Empty if the session has none."""
-        places = [at for at, one in enumerate(self.questions) if one.seat.session == seat.session]
-        return self.questions[places[-1] :] if places else []
+        questions = [one for one in self.questions if not (skips_hidden and one.is_hidden)]
+        places = [at for at, one in enumerate(questions) if one.seat.session == seat.session]
+        return questions[places[-1] :] if places else []
+
+    def since_confirmed_by(self, seat):
+        """The session's questions since this parent's start, or since its last confirmation."""
+        found = []
+        for one in self.questions[self._starts.get(seat, 0) :]:
+            if one.seat.session == seat.session:
+                found = [one] if one.is_confirmed and one.seat == seat else [*found, one]
+        return found
 
     def own_of(self, seat):
-        return next((one for one in self.questions[::-1] if one.seat == seat), None)
+        known = (one for one in self.questions[::-1] if not one.is_hidden)
+        return next((one for one in known if one.seat == seat), None)
+
+    def ends_with_answer_of(self, seat):
+        is_last = any(one.seat == seat and one.is_stored for one in self.questions[-1:])
+        return is_last and not seat.wrapper and not seat.session.startswith("job")
 
     def meant_by(self, seat):
         """The questions that a follow-up can mean. A person can come from another terminal."""
         if not seat.is_typed and self.own_of(seat):
             return [self.own_of(seat)]
-        return self.since_last_of(seat) or self.questions[-1:]
+        return self.since_last_of(seat, skips_hidden=True) or self.questions[-1:]
 
     def certain_talk(self, seat):
-        """The conversation that the manual promises to continue without a confirmation, or None."""
+        """The conversation that the manual promises to open under rules 1 and 3, or None."""
         last, *later = self.since_last_of(seat) or [None]
         if not last or last.seat != seat or not last.is_stored:
             return None

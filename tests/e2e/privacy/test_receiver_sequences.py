@@ -32,6 +32,7 @@ class Mix:
     changes: float  # the chance that the council changes
     uses_id_file: bool = False
     is_calm: bool = False  # a person and scripts share one terminal, and few steps go wrong
+    helpers: float = 0  # the chance that a helper asks too, after an answer of `ask`
 
 
 ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers"), (Review, "of_file")]
@@ -41,10 +42,10 @@ OF_ID = [*[(Check, "of_id")] * 3, *[(Ask, "follow_id")] * 3, (Ask, "revise")]
 OF_STORED = [*[(Http, "follow")] * 6, (Http, "check"), (Http, "revise")]
 REQUESTS = [(Http, "ask"), (Http, "ask"), (Mcp, "call")]
 MIXES = [
-    Mix(ASKS, OF_LAST, 0.2),
+    Mix(ASKS, OF_LAST, 0.2, helpers=0.5),
     Mix(ASKS, OF_ID, 0.1, uses_id_file=True),
     Mix([(Http, "respond")], OF_STORED, 0.5),
-    Mix([(Ask, "begin")], OF_LAST, 0, is_calm=True),
+    Mix([(Ask, "begin")], OF_LAST, 0, is_calm=True, helpers=0.4),
     Mix(REQUESTS, REQUESTS, 0),
     Mix([*ASKS[4:], *REQUESTS], [*OF_LAST, *OF_ID, *OF_STORED], 0.2),
 ]
@@ -92,6 +93,10 @@ def play(story, only_steps, cleanups):
         if not only_steps or number in only_steps:
             step = kind(story, number) if kind in (Http, Mcp) else kind(story, number, seats)
             getattr(step, method)()
+            # A lot of its own keeps the other steps the same.
+            has_helper = random.Random(f"{story.seed} {number} helper").random() < mix.helpers
+            if has_helper and kind is Ask and seats.ends_with_answer_of(step.seat):
+                Ask(story, f"{number}h", seats, step.seat).in_helper()
     if story.faults:
         raise Finding(", ".join(story.faults))
 

@@ -153,6 +153,7 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
   ConversationOrExit found = ConversationToCheck(context, options, setup, deadline);
   if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
   checked = std::get<EarlierConversation>(std::move(found));
+  if (checked->doubt == Doubt::kNarrowerBefore) checked->doubt = Doubt::kNone;  // no new words
   if (checked->doubt != Doubt::kNone && !options.estimate && !IsPersonPresent()) {
     return FailOfDoubt(context, *checked);
   }
@@ -182,6 +183,7 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
                               ? ExitCode::kOk
                               : ConfirmCheck(context, options, setup, *checked, request, further);
   if (agreed != ExitCode::kOk) return agreed;
+  if (checked->doubt != Doubt::kNone && !options.estimate) last.NoteConfirmation(*checked);
   if (further.empty()) return ExitCode::kOk;
   request.Consent(Choice::Of(further));
   // The consent for a named round does not cover the turns after it.

@@ -40,6 +40,7 @@ struct EarlierConversation {
   // The position of the last question in `text`, if the user has stopped it.
   std::optional<size_t> stopped{};
   Doubt doubt = Doubt::kNone;  // a conversation that the user names by its id has none
+  bool is_widened = false;     // a person has just agreed to send it to further members
 
   const std::vector<ChatMessage>& messages() const { return text.messages(); }
   const Audience& receivers() const { return text.receivers().value(); }

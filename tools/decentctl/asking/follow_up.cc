@@ -80,6 +80,8 @@ const char* CauseOfDoubt(Doubt doubt) {
       return "your last question has no stored answer from this council";
     case Doubt::kNarrowerQuestion:
       return "a later question in another session has left out a member of this conversation";
+    case Doubt::kNarrowerBefore:
+      return "an earlier question in this session has not gone to all members of this one";
     case Doubt::kNone:
       break;
   }
@@ -106,13 +108,14 @@ ExitCode ConsentByChoice(const Context& context, const AskOptions& options,
         Concat("you have not agreed to send this conversation to ", further, kAdviceOfId));
   }
   query.Consent(Choice::All());
+  earlier.is_widened = true;
   earlier.doubt = Doubt::kNone;  // the question has shown the title
   return ExitCode::kOk;
 }
 
 // For a follow-up without a choice.
 absl::Status KeepReceivers(const Context& context, const AskOptions& options,
-                           const OnlineSetup& setup, const EarlierConversation& earlier,
+                           const OnlineSetup& setup, EarlierConversation& earlier,
                            NewQuery& query) {
   if (!setup.roster) {
     absl::Status is_same = CheckSameCouncil(setup, earlier);
@@ -124,7 +127,8 @@ absl::Status KeepReceivers(const Context& context, const AskOptions& options,
   const bool is_new = !query.receivers()->chosen && !further.empty();
   const std::string question = Concat("New in the council: ", further, QuestionOfConsent(query));
   const bool has_news = is_new && !UserConsents(context, options, question);
-  if (is_new && !has_news) query.Consent(Choice::All());
+  earlier.is_widened = is_new && !has_news;
+  if (earlier.is_widened) query.Consent(Choice::All());
   absl::Status status = query.Address(&*setup.roster);
   // A change of the roles can leave only workers, or only evaluators.
   const std::optional<Phase> empty = EmptyPanelOf(*setup.roster, query);
@@ -152,8 +156,7 @@ std::string DescribeFollowUp(const std::string& title, const Roster* roster, con
 
 // For a follow-up without a choice.
 ExitCode ConfirmReceivers(const Context& context, const AskOptions& options,
-                          const OnlineSetup& setup, const EarlierConversation& earlier,
-                          NewQuery& query) {
+                          const OnlineSetup& setup, EarlierConversation& earlier, NewQuery& query) {
   const absl::Status kept = KeepReceivers(context, options, setup, earlier, query);
   if (kept.ok()) return ExitCode::kOk;
   if (IsUnreachable(kept)) return FailOfCouncil(kept, context);
@@ -254,6 +257,7 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
                         "--replace: your last question was not stopped; no question was asked");
   }
   if (options.estimate) earlier.doubt = Doubt::kNone;  // it sends no text
+  if (chooses && earlier.doubt == Doubt::kNarrowerBefore) earlier.doubt = Doubt::kNone;
   if (earlier.doubt != Doubt::kNone && !IsPersonPresent()) return FailOfDoubt(context, earlier);
   if (earlier.doubt != Doubt::kNone && earlier.stopped && !options.replaces) {
     context.Warn(
@@ -268,6 +272,7 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
       !PersonAgrees(context, Concat(NoticeOfDoubt(earlier), "Continue ", follow_up, "?"))) {
     return FailOfDoubt(context, earlier);
   }
+  if (earlier.doubt != Doubt::kNone || earlier.is_widened) last.NoteConfirmation(earlier);
   // A conversation with one member keeps its price, and a check has already judged its answer.
   const bool is_solo = earlier.is_solo || !earlier.check.turns.empty();
   const bool is_plain = options.model.empty() && query.committee == 0 &&

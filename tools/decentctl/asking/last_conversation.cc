@@ -29,6 +29,8 @@ constexpr std::string_view kTerminalPlace = "terminal-";
 constexpr std::chrono::days kLifeOfForeignTerminal{30};
 constexpr char kLateAnswer[] = "a later question has replaced its conversation";
 
+uint64_t NewQuestionId() { return static_cast<uint64_t>(absl::GetCurrentTimeNanos()); }
+
 // Of this command's question, or 0 if it has none.
 uint64_t& OwnQuestionId() {
   static uint64_t id = 0;
@@ -59,7 +61,7 @@ bool HasConversationAt(const std::string& stem) {
 void NoteQuestion() {
   if (UserStateFolder().empty() || !MakeFolders(FolderOfConversations()).ok()) return;
   const Descriptor lock = LockFolder(FolderOfConversations());
-  OwnQuestionId() = static_cast<uint64_t>(absl::GetCurrentTimeNanos());
+  OwnQuestionId() = NewQuestionId();
   QuestionLog log = ReadQuestionLog();
   AddQuestion({OwnQuestionId(), OriginOfCommand()}, log);
   WriteQuestionLog(log);
@@ -173,6 +175,21 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
   return *std::move(conversation);
 }
 
+void LastConversation::NoteConfirmation(const EarlierConversation& conversation) const {
+  if (question_ != 0) return ChangeQuestion([](NotedQuestion& own) { own.is_confirmed = true; });
+  if (folder_.empty()) return;
+  const Descriptor lock = LockFolder(FolderOfConversations());
+  QuestionLog log = ReadQuestionLog();
+  AddQuestion({.id = NewQuestionId(),
+               .origin = origin_,
+               .council = folder_.filename(),
+               .receivers = conversation.receivers().members,
+               .answer = Sha256(conversation.answer_bytes),
+               .is_confirmed = true},
+              log);
+  WriteQuestionLog(log);
+}
+
 void LastConversation::ChangeQuestion(const std::function<void(NotedQuestion&)>& change) const {
   if (folder_.empty() || question_ == 0) return;
   const Descriptor lock = LockFolder(FolderOfConversations());
@@ -223,6 +240,9 @@ absl::Status LastConversation::Store(const std::string& answer_bytes,
   if (own == log.end()) return absl::OkStatus();
   own->round.reset();
   own->answer = Sha256(answer_bytes);
+  if (own->receivers.empty()) {  // without a trusted roster, only the answer names them
+    if (const auto stored = DecodeConversation(bytes)) own->receivers = stored->receivers().members;
+  }
   WriteQuestionLog(log);
   return absl::OkStatus();
 }

@@ -40,6 +40,8 @@ class LastConversation {
   // NOT_FOUND or DATA_LOSS, with advice.
   absl::StatusOr<EarlierConversation> Load() const;
   bool Exists() const;
+  // A person has seen its title, and lets this command use it. A check thereby becomes a question.
+  void NoteConfirmation(const EarlierConversation& conversation) const;
   // No value unless its answer would replace the conversation that Load reads.
   std::optional<OpenQuestion> FindOpenQuestion() const;
   // The next three functions concern this command's question. In the result, they concern `open`.

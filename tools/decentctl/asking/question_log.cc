@@ -1,6 +1,7 @@
 #include "tools/decentctl/asking/question_log.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "node/core/bytes.h"
@@ -10,7 +11,7 @@
 namespace decentd {
 namespace {
 
-constexpr std::string_view kQuestionLogStart = "decentd questions 1\n";
+constexpr std::string_view kQuestionLogStart = "decentd questions 2\n";
 
 // A shell can replace itself by its last command. It remains the parent of that command.
 CommandOrigin AfterReplacement(std::span<const NotedQuestion> log, CommandOrigin origin) {
@@ -32,6 +33,20 @@ size_t PositionInLog(const QuestionLog& log, const CommandOrigin& origin) {
   size_t position = log.size();
   while (position > 0 && is_younger(log[position - 1].origin)) --position;
   return position;
+}
+
+// A parent cannot tell who has asked. A helper that replaces itself with decentctl has the same one
+// as its caller, as have the threads of a program and adopted orphans. So the command can mean each
+// question that the session has sent to this council during the parent's life.
+bool CanMeanNarrower(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
+                     const CommandOrigin& origin) {
+  for (const NotedQuestion& one : std::views::reverse(earlier)) {
+    if (one.origin.session != origin.session || one.origin.self < origin.parent) continue;
+    if (one.council != found.council || one.receivers.empty()) continue;
+    if (!MembersOutside(found.receivers, one.receivers).empty()) return true;
+    if (one.is_confirmed && one.origin.parent == origin.parent) break;
+  }
+  return false;
 }
 
 }  // namespace
@@ -56,7 +71,8 @@ Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlie
     return one.origin.session == origin.session;
   });
   if (origin.session.empty() || last == earlier.rend()) return Doubt::kNoQuestion;
-  if (last->origin.parent != AfterReplacement(earlier, origin).parent) {
+  const CommandOrigin asker = AfterReplacement(earlier, origin);
+  if (last->origin.parent != asker.parent) {
     return origin.parent == origin.self ? Doubt::kNoParent : Doubt::kOtherParent;
   }
   if (last->answer != found.digest) return Doubt::kNoAnswer;
@@ -64,8 +80,8 @@ Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlie
     return later.council != found.council ||
            !MembersOutside(found.receivers, later.receivers).empty();
   };
-  return std::any_of(earlier.rbegin(), last, lacks_receiver) ? Doubt::kNarrowerQuestion
-                                                             : Doubt::kNone;
+  if (std::any_of(earlier.rbegin(), last, lacks_receiver)) return Doubt::kNarrowerQuestion;
+  return CanMeanNarrower(found, earlier, asker) ? Doubt::kNarrowerBefore : Doubt::kNone;
 }
 
 std::string EncodeQuestionLog(const QuestionLog& log) {
@@ -83,6 +99,7 @@ std::string EncodeQuestionLog(const QuestionLog& log) {
     WriteStoredChoice(one.receivers, out);
     out.String(one.round ? one.round->Hex() : "");
     out.String(one.answer ? one.answer->Hex() : "");
+    out.U8(one.is_confirmed ? 1 : 0);
   }
   return out.bytes();
 }
@@ -102,6 +119,7 @@ QuestionLog DecodeQuestionLog(std::string_view bytes) {
     one.receivers = ReadStoredChoice(in);
     if (const std::optional<Digest> round = Digest::FromHex(in.String())) one.round = {*round};
     one.answer = Digest::FromHex(in.String());
+    one.is_confirmed = in.U8() == 1;
   }
   return in.AtEnd() ? log : QuestionLog();
 }

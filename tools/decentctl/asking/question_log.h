@@ -27,7 +27,7 @@ struct CommandOrigin {
   ProcessKey parent{}, self{};
 };
 
-// An `ask`, a `review` or a `check --answer-file`.
+// An `ask`, a `review`, a `check --answer-file`, or a `check` that a person has confirmed.
 struct NotedQuestion {
   uint64_t id = 0;
   CommandOrigin origin{};
@@ -35,6 +35,8 @@ struct NotedQuestion {
   MemberList receivers{};          // empty until they are known
   std::optional<RoundId> round{};  // a later command can fetch the answer from it
   std::optional<Digest> answer{};  // of the stored conversation, without its checks
+  // A person has agreed to this conversation, so its parent no longer means an older one.
+  bool is_confirmed = false;
 };
 
 using QuestionLog = std::vector<NotedQuestion>;  // the oldest one comes first
@@ -47,7 +49,8 @@ enum class Doubt : uint8_t {
   kNoParent,
   kOtherParent,
   kNoAnswer,
-  kNarrowerQuestion
+  kNarrowerQuestion,
+  kNarrowerBefore  // the mildest one; it endangers only new words without a choice of members
 };
 
 // Also drops the oldest question of a full log.
