@@ -25,8 +25,9 @@ class NotedQuestions : public testing::Test {
     AddQuestion(question, log_);
     log_ = DecodeQuestionLog(EncodeQuestionLog(log_));
   }
-  Doubt DoubtOf(const CommandOrigin& origin) const {
-    return DoubtAbout(found_, QuestionsBefore(log_, origin.self.pid, origin), origin);
+  Doubt DoubtOf(const CommandOrigin& origin, NewWords words = NewWords::kOfScript) const {
+    const auto earlier = QuestionsBefore(log_, origin.self.pid, origin);
+    return DoubtThatRemains(DoubtAbout(found_, earlier, origin), words);
   }
 
   // As `ask --continue` after a confirmation.
@@ -91,6 +92,7 @@ TEST_F(NotedQuestions, EachEarlierQuestionNeedsAllReceiversUntilAConfirmation) {
     for (int helpers = 0; helpers < 3; ++helpers) {
       Ask(NewCommand("own"), kAliceAndBob);
       EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerBefore);
+      EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kNoneOrAddressed), Doubt::kNone);
     }
     Continue(NewCommand("own"));
     Ask(NewCommand("own"), kAliceAndBob);
@@ -108,12 +110,22 @@ TEST_F(NotedQuestions, AScriptsConfirmationDoesNotCountForItsShell) {
   EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerBefore);
 }
 
-TEST_F(NotedQuestions, OnlyTheSessionsEarlierQuestionsToThisCouncilCount) {
+TEST_F(NotedQuestions, AScriptMeansOnlyItsSessionsQuestionsToThisCouncil) {
   Ask(NewCommand("other"), kAlice);
   Ask(NewCommand("own"), kAlice, /*is_answered=*/true, "work");
   Ask(NewCommand("own"), {}, /*is_answered=*/false);
   Ask(NewCommand("own"), kAliceAndBob);
   EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+}
+
+TEST_F(NotedQuestions, APersonCanMeanAQuestionOfAnotherSessionUntilAnyConfirmation) {
+  Ask(NewCommand("other"), kAlice);
+  Ask(NewCommand("third"), kAliceAndBob);
+  Ask(NewCommand("own"), kAliceAndBob);
+  EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), Doubt::kNarrowerAnywhere);
+  EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kNoneOrAddressed), Doubt::kNone);
+  Continue(NewCommand("third"));
+  EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), Doubt::kNone);
 }
 
 TEST_F(NotedQuestions, AShellThatBecomesItsLastCommandRemainsTheParent) {

@@ -55,6 +55,7 @@ class TwoMembers(unittest.TestCase):
         for server in self.private, self.other:
             server.reset()
             server.findings = lambda *_: []
+        forget_questions(self.variables)
 
     def shell(self, command=BASH):
         return self.enterContext(Shell(command, self.variables, self.home.path))
@@ -123,7 +124,7 @@ class TwoMembers(unittest.TestCase):
             f"{ASK}; bash -c 'cd .; {helper}'",
             f"{ASK}; helper() {{ {helper}; }}; helper; helper",
             f"timeout 99 {ASK}; sh -c 'exec {helper}'",
-            f"{ASK}; sh -c '{helper}; decentctl ask -c More; exit'; env {helper}",
+            f"{ASK}; sh -c '{helper}; decentctl ask -c More 2>/dev/null; exit'; env {helper}",
         ):
             with self.subTest(before):
                 status, question = self.shell().enter(f"{before}; {more}")
@@ -131,6 +132,14 @@ class TwoMembers(unittest.TestCase):
                 self.script(f"{before}; {more}")
                 self.assertEqual(self.shell().enter("setsid -w bash script"), (ERROR, None))
                 self.assertFalse(self.is_shared())
+
+    def test_a_helper_does_not_take_the_follow_up_of_another_terminal(self):
+        line = "sh -c 'exec decentctl ask -q Public'; decentctl ask -c Secret too"
+        self.shell().enter(ASK)
+        status, question = self.shell().enter(line)
+        self.assertEqual((status, '"Public"' in question, self.is_shared()), (ERROR, True, False))
+        self.script("decentctl ask -q Public; decentctl ask -c More")
+        self.assertEqual(self.shell().enter("setsid -w sh script"), (OK, None))
 
     def test_adopted_commands_do_not_share_a_private_follow_up(self):
         # The subshell ends at once, and its command waits until process 1 has adopted it.
@@ -216,7 +225,7 @@ class TwoMembers(unittest.TestCase):
         status, question = self.enter_in_sandbox("sh script")
         self.assertEqual((status, '"Secret"' in question), (ERROR, True))
 
-    def test_an_ordinary_day_asks_one_question(self):
+    def test_an_ordinary_day_asks_two_questions(self):
         first, second, asked = self.shell(), self.shell(), []
         for shell, words in (
             (first, "ask -m gpt One"),
@@ -237,7 +246,7 @@ class TwoMembers(unittest.TestCase):
             status, question = shell.enter(f"decentctl {words}", "y")
             self.assertEqual(status, OK, words)
             asked += [words] * bool(question)
-        self.assertEqual(asked, ["check"])
+        self.assertEqual(asked, ["check", "ask -c More | cat"])
 
     def overlap(self, late, *later):
         """Runs the question `later` while the other member delays the command `late`."""

@@ -74,7 +74,7 @@ class Ask(Command):
             return self.asked
         if talk.epoch != self.story.epoch:
             self.questions.add(Refusal.NEW_MEMBERS)
-        if any(not talk.may <= one.heard for one in self.seats.since_confirmed_by(self.seat)[:-1]):
+        if any(not talk.may <= one.heard for one in self.seats.since_confirmed_by(self.seat)):
             self.refusals.add(Refusal.UNCONFIRMED)
         return self.continues([talk])[1]
 

@@ -97,12 +97,14 @@ class Seats:
         return questions[places[-1] :] if places else []
 
     def since_confirmed_by(self, seat):
-        """The session's questions since this parent's start, or since its last confirmation."""
-        found = []
-        for one in self.questions[self._starts.get(seat, 0) :]:
-            if one.seat.session == seat.session:
-                found = [one] if one.is_confirmed and one.seat == seat else [*found, one]
-        return found
+        """The earlier questions that rule 4 covers at this seat."""
+        here, anywhere = [], []
+        for at, one in enumerate(self.questions):
+            anywhere = [one] if one.is_confirmed else [*anywhere, one]
+            if one.seat.session == seat.session and at >= self._starts.get(seat, 0):
+                here = [one] if one.is_confirmed and one.seat == seat else [*here, one]
+        last = self.since_last_of(seat)[0]
+        return [one for one in here + anywhere * seat.has_person if one is not last]
 
     def own_of(self, seat):
         known = (one for one in self.questions[::-1] if not one.is_hidden)

@@ -153,7 +153,7 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
   ConversationOrExit found = ConversationToCheck(context, options, setup, deadline);
   if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
   checked = std::get<EarlierConversation>(std::move(found));
-  if (checked->doubt == Doubt::kNarrowerBefore) checked->doubt = Doubt::kNone;  // no new words
+  checked->doubt = DoubtThatRemains(checked->doubt, NewWords::kNoneOrAddressed);
   if (checked->doubt != Doubt::kNone && !options.estimate && !IsPersonPresent()) {
     return FailOfDoubt(context, *checked);
   }

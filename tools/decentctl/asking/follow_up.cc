@@ -77,11 +77,13 @@ const char* CauseOfDoubt(Doubt doubt) {
     case Doubt::kOtherParent:
       return "another shell or program has asked this session's last question";
     case Doubt::kNoAnswer:
-      return "your last question has no stored answer from this council";
+      return "the answer to your last question is not stored for this council, or is replaced";
     case Doubt::kNarrowerQuestion:
       return "a later question in another session has left out a member of this conversation";
     case Doubt::kNarrowerBefore:
       return "an earlier question in this session has not gone to all members of this one";
+    case Doubt::kNarrowerAnywhere:
+      return "an earlier question in another shell has not gone to all members of this one";
     case Doubt::kNone:
       break;
   }
@@ -257,7 +259,8 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
                         "--replace: your last question was not stopped; no question was asked");
   }
   if (options.estimate) earlier.doubt = Doubt::kNone;  // it sends no text
-  if (chooses && earlier.doubt == Doubt::kNarrowerBefore) earlier.doubt = Doubt::kNone;
+  const NewWords author = IsPersonPresent() ? NewWords::kOfPerson : NewWords::kOfScript;
+  earlier.doubt = DoubtThatRemains(earlier.doubt, chooses ? NewWords::kNoneOrAddressed : author);
   if (earlier.doubt != Doubt::kNone && !IsPersonPresent()) return FailOfDoubt(context, earlier);
   if (earlier.doubt != Doubt::kNone && earlier.stopped && !options.replaces) {
     context.Warn(

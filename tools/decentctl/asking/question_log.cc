@@ -35,18 +35,22 @@ size_t PositionInLog(const QuestionLog& log, const CommandOrigin& origin) {
   return position;
 }
 
-// A parent cannot tell who has asked. A helper that replaces itself with decentctl has the same one
-// as its caller, as have the threads of a program and adopted orphans. So the command can mean each
-// question that the session has sent to this council during the parent's life.
-bool CanMeanNarrower(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
+// A helper that replaces itself with decentctl has the same parent as its caller, as have the
+// threads of a program and adopted orphans. So the user can mean a question before the last one.
+Doubt DoubtOfEarlier(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
                      const CommandOrigin& origin) {
+  Doubt doubt = Doubt::kNone;
+  bool has_confirmed = false;  // a later conversation, in any session
   for (const NotedQuestion& one : std::views::reverse(earlier)) {
-    if (one.origin.session != origin.session || one.origin.self < origin.parent) continue;
     if (one.council != found.council || one.receivers.empty()) continue;
-    if (!MembersOutside(found.receivers, one.receivers).empty()) return true;
-    if (one.is_confirmed && one.origin.parent == origin.parent) break;
+    const bool is_here = one.origin.session == origin.session && one.origin.self >= origin.parent;
+    const bool is_narrower = !MembersOutside(found.receivers, one.receivers).empty();
+    if (is_narrower && is_here) return Doubt::kNarrowerBefore;
+    if (is_narrower && !has_confirmed) doubt = Doubt::kNarrowerAnywhere;
+    if (one.is_confirmed && is_here && one.origin.parent == origin.parent) break;
+    has_confirmed |= one.is_confirmed;
   }
-  return false;
+  return doubt;
 }
 
 }  // namespace
@@ -81,7 +85,13 @@ Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlie
            !MembersOutside(found.receivers, later.receivers).empty();
   };
   if (std::any_of(earlier.rbegin(), last, lacks_receiver)) return Doubt::kNarrowerQuestion;
-  return CanMeanNarrower(found, earlier, asker) ? Doubt::kNarrowerBefore : Doubt::kNone;
+  return DoubtOfEarlier(found, earlier, asker);
+}
+
+Doubt DoubtThatRemains(Doubt doubt, NewWords words) {
+  if (doubt == Doubt::kNarrowerBefore && words == NewWords::kNoneOrAddressed) return Doubt::kNone;
+  if (doubt == Doubt::kNarrowerAnywhere && words != NewWords::kOfPerson) return Doubt::kNone;
+  return doubt;
 }
 
 std::string EncodeQuestionLog(const QuestionLog& log) {

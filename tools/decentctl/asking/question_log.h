@@ -50,7 +50,8 @@ enum class Doubt : uint8_t {
   kOtherParent,
   kNoAnswer,
   kNarrowerQuestion,
-  kNarrowerBefore  // the mildest one; it endangers only new words without a choice of members
+  kNarrowerBefore,    // in this session
+  kNarrowerAnywhere,  // since the last confirmation
 };
 
 // Also drops the oldest question of a full log.
@@ -67,6 +68,12 @@ struct FoundAnswer {
 };
 Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
                  const CommandOrigin& origin);
+
+// What a command adds to a conversation.
+enum class NewWords : uint8_t { kNoneOrAddressed, kOfScript, kOfPerson };
+// An earlier question endangers only new words without a choice of members. A script means one of
+// its own questions, but a person can come from another terminal.
+Doubt DoubtThatRemains(Doubt doubt, NewWords words);
 
 std::string EncodeQuestionLog(const QuestionLog& log);
 // A damaged log is empty, so each conversation then needs a confirmation.
