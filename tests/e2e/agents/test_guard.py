@@ -13,7 +13,7 @@ from exit_statuses import ERROR, USAGE, WITHHELD
 from fake_model import JUDGE, tool_call
 from guarded_council import CODE, HARM, REASON, AgentModels, council, shell
 from http_cluster import CHAT, KEY, authorized, error_code, question
-from programs import decentctl, decentctl_json, wait_until
+from programs import decentctl, decentctl_json, forget_questions, wait_until
 
 ROUNDS = int(os.environ.get("DECENTD_GUARD_ROUNDS", "3"))
 TOOLS = [
@@ -276,6 +276,7 @@ class ThreeMembers(GuardTest):
         chosen = (*named, "No.", "--members", self.careful, "--model", "decent-guarded")
         decentctl("ask", *chosen, *self.at, expect=USAGE)
         decentctl("ask", "-c", "No.", "-m", "decent-guarded", *self.at, expect=ERROR)
+        forget_questions()  # the refused one has chosen fewer members
         for words in [*named, "No."], ["--continue", "Go on."]:
             again = ask(*words)
             self.assertEqual((again["ending"], again["tool_calls"]), ("withheld", []))
