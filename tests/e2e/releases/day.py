@@ -159,7 +159,8 @@ COMMANDS = {
     "solo": Run("ask -m decent-solo:bob '#solo' --json", given=DIFFER),
     "check_without_consent": Run("check -q", expect=ERROR),
     "check": Run("check $solo.id -m decent --json", given=AGREE),
-    "repair": Run("ask -q -c '#fix that'"),
+    "repair": Run("ask -q -c -m decent-solo:bob '#fix that'"),
+    "follow_after_other_members": Run("ask -q -c '#shorter'"),
     "check_file": Run(
         "check -q '#city' --answer-file wrong.txt --fail-on doubted",
         given=DIFFER,
@@ -259,7 +260,7 @@ REQUESTS = {
 
 INTERRUPTIONS = {
     "sigint": Interrupt(f"ask -q {PAIR} '#signal'", kept=1, members=(ALICE, BOB), is_typed=False),
-    "after_sigint": Run("ask -q -c '#then'"),
+    "after_sigint": Run(f"ask -q -c {PAIR} '#then'"),
     "ctrl_c": Interrupt(f"ask {PAIR} '#stopped'", members=(ALICE, BOB)),
     "after_ctrl_c": Run("ask -q -c '#instead'"),
     # The row that starts first is a matter of chance, at each member.
