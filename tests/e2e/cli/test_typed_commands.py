@@ -8,7 +8,7 @@ import subprocess
 import types
 import unittest
 
-from exit_statuses import ERROR, OK
+from exit_statuses import ERROR, NOT_AUTHENTICATED, OK
 from fake_model import ANSWER
 from finders import Finders
 from programs import forget_questions
@@ -140,6 +140,19 @@ class TwoMembers(unittest.TestCase):
         self.assertEqual((status, '"Public"' in question, self.is_shared()), (ERROR, True, False))
         self.script("decentctl ask -q Public; decentctl ask -c More")
         self.assertEqual(self.shell().enter("setsid -w sh script"), (OK, None))
+
+    def test_a_client_without_a_roster_follows_up_beside_other_questions(self):
+        settings = self.home.council / "nodes/client/client.yaml"
+        bare = settings.with_name("bare.yaml")
+        bare.write_text(re.sub(r"(?m)^roster:.*\n", "", settings.read_text()))
+        for before, words in (
+            ((), ["Public"]),
+            ((), ["Again"]),
+            (("setsid", "-w"), ["Elsewhere"]),
+            ((), ["-c", "More", "--wait-for-all"]),
+        ):
+            self.home.run("ask", *words, "--config", bare, before=before, expect=NOT_AUTHENTICATED)
+        self.assertRegex(self.other.prompts[-1], "(?s)^Again.*More$")
 
     def test_adopted_commands_do_not_share_a_private_follow_up(self):
         # The subshell ends at once, and its command waits until process 1 has adopted it.
