@@ -134,6 +134,8 @@ class Command(Step):
         own = self.seats.own_of(self.seat)
         if self.seat.is_typed or is_confirmed or not (self.choice and own and own.talk):
             return
+        if self.seats.since_last_of(self.seat)[0].is_hidden and not own.talk.tokens & self.sent:
+            return  # the chosen members have received only the helper's conversation
         if not self.heard <= own.talk.may | self.ledger.lasting_checkers(own.talk.tokens):
             self.fault("MISSING CONSENT")
             allow(own.talk.tokens, self.asked)
