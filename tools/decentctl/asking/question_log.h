@@ -69,7 +69,7 @@ struct FoundAnswer {
 Doubt DoubtAbout(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
                  const CommandOrigin& origin);
 
-// What a command adds to a conversation.
+// The kind of text that a command adds to a conversation. Addressed text has a choice of members.
 enum class NewWords : uint8_t { kNoneOrAddressed, kOfScript, kOfPerson };
 // An earlier question endangers only new words without a choice of members. A script means one of
 // its own questions, but a person can come from another terminal.
