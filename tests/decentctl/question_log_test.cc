@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <random>
+
 namespace decentd {
 namespace {
 
@@ -23,7 +25,7 @@ class NotedQuestions : public testing::Test {
     if (is_answered) question.answer = Sha256(std::to_string(question.id));
     if (is_answered && origin.session == "own") found_ = {council, *question.answer, receivers};
     AddQuestion(question, log_);
-    log_ = DecodeQuestionLog(EncodeQuestionLog(log_));
+    log_ = DecodeQuestionLog(EncodeQuestionLog(log_)).value();
   }
   Doubt DoubtOf(const CommandOrigin& origin, NewWords words = NewWords::kOfScript) const {
     const auto earlier = QuestionsBefore(log_, origin.self.pid, origin);
@@ -113,9 +115,37 @@ TEST_F(NotedQuestions, AScriptsConfirmationDoesNotCountForItsShell) {
 TEST_F(NotedQuestions, AScriptMeansOnlyItsSessionsQuestionsToThisCouncil) {
   Ask(NewCommand("other"), kAlice);
   Ask(NewCommand("own"), kAlice, /*is_answered=*/true, "work");
-  Ask(NewCommand("own"), {}, /*is_answered=*/false);
   Ask(NewCommand("own"), kAliceAndBob);
   EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+}
+
+TEST_F(NotedQuestions, AnEarlierQuestionWithoutReceiversCountsUnlessItIsUnrestricted) {
+  for (const char* council : {"", "home"}) {
+    Ask(NewCommand("own"), {}, /*is_answered=*/false, council);
+    log_.back().is_unrestricted = true;
+    Ask(NewCommand("own"), kAliceAndBob);
+    EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
+    Ask(NewCommand("own"), {}, /*is_answered=*/false, council);
+    Ask(NewCommand("own"), kAliceAndBob);
+    EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNarrowerBefore);
+    Continue(NewCommand("own"));
+  }
+}
+
+TEST_F(NotedQuestions, ALostLogCountsForEachScriptThatCanHaveAskedBefore) {
+  log_ = {LostQuestions(NewCommand("here-1"))};
+  const ProcessKey later_script = NewCommand("here-2").self;
+  const auto doubt_after_answer = [&](const char* session, ProcessKey parent, NewWords words) {
+    Ask(NewCommand(session, parent), kAliceAndBob);
+    found_ = {"home", *log_.back().answer, kAliceAndBob};
+    return DoubtOf(NewCommand(session, parent), words);
+  };
+  EXPECT_EQ(doubt_after_answer("here-2", kScript, NewWords::kOfScript), Doubt::kNarrowerBefore);
+  EXPECT_EQ(doubt_after_answer("here-2", later_script, NewWords::kOfScript), Doubt::kNone);
+  EXPECT_EQ(doubt_after_answer("rebooted-2", kScript, NewWords::kOfScript), Doubt::kNone);
+  log_ = {LostQuestions({})};
+  EXPECT_EQ(doubt_after_answer("here-2", kScript, NewWords::kOfScript), Doubt::kNone);
+  EXPECT_EQ(doubt_after_answer("here-2", kScript, NewWords::kOfPerson), Doubt::kNarrowerAnywhere);
 }
 
 TEST_F(NotedQuestions, APersonCanMeanAQuestionOfAnotherSessionUntilAnyConfirmation) {
@@ -125,6 +155,14 @@ TEST_F(NotedQuestions, APersonCanMeanAQuestionOfAnotherSessionUntilAnyConfirmati
   EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), Doubt::kNarrowerAnywhere);
   EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kNoneOrAddressed), Doubt::kNone);
   Continue(NewCommand("third"));
+  EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), Doubt::kNone);
+}
+
+TEST_F(NotedQuestions, APersonCanMeanAQuestionToAnotherCouncil) {
+  Ask(NewCommand("own"), kAliceAndBob, /*is_answered=*/true, "work");
+  Ask(NewCommand("own"), kAliceAndBob);
+  EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), Doubt::kNarrowerAnywhere);
+  Continue(NewCommand("own"));
   EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), Doubt::kNone);
 }
 
@@ -146,21 +184,52 @@ TEST_F(NotedQuestions, APipelineKeepsItsOrder) {
   EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNoAnswer);
 }
 
-TEST_F(NotedQuestions, AFullLogForgetsTheOldestQuestion) {
-  Ask(NewCommand("own"), kAlice);
-  while (log_.size() < kMaxNotedQuestions)
-    AddQuestion({1, NewCommand("other"), "home", kAlice}, log_);
-  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNone);
-  Ask(NewCommand("other"), kAlice);
-  EXPECT_EQ(DoubtOf(NewCommand("own")), Doubt::kNoQuestion);
+TEST_F(NotedQuestions, AShortenedLogKeepsEachDoubtOfAnOpenSession) {
+  const auto is_open = [](const NotedQuestion& one) { return one.origin.session != "closed"; };
+  const std::vector<std::string> sessions = {"own", "other", "closed"};
+  const std::vector<MemberList> rare = {kAlice, {}};
+  int doubts = 0, certainties = 0;
+  for (uint32_t seed = 0; seed < 200; ++seed) {
+    std::mt19937 lot(seed);
+    log_.clear();
+    for (size_t i = 0; i < 2 * kRecentQuestions; ++i) {
+      const CommandOrigin origin = NewCommand(sessions[lot() % sessions.size()]);
+      AddQuestion({.id = origin.self.pid,
+                   .origin = origin,
+                   .council = lot() % 9 == 0 ? "work" : "home",
+                   .receivers = lot() % 150 == 0 ? rare[lot() % rare.size()] : kAliceAndBob,
+                   .is_confirmed = lot() % 300 == 0,
+                   .is_unrestricted = lot() % 3 == 0},
+                  log_);
+    }
+    Ask(NewCommand("own"), kAliceAndBob);
+    const Doubt of_script = DoubtOf(NewCommand("own"));
+    const Doubt of_person = DoubtOf(NewCommand("own"), NewWords::kOfPerson);
+    DropRedundantQuestions(is_open, log_);
+    EXPECT_EQ(DoubtOf(NewCommand("own")), of_script) << seed;
+    EXPECT_EQ(DoubtOf(NewCommand("own"), NewWords::kOfPerson), of_person) << seed;
+    EXPECT_LT(log_.size(), kRecentQuestions + 30) << seed;
+    ++(of_script == Doubt::kNone ? certainties : doubts);
+  }
+  EXPECT_GT(std::min(doubts, certainties), 40);
 }
 
-TEST_F(NotedQuestions, ACutLogIsEmpty) {
+TEST_F(NotedQuestions, ClosedSessionsLeaveOneOldQuestionOfEachKind) {
+  Ask(NewCommand("first"), kAlice);
+  for (size_t i = 0; i < 2 * kRecentQuestions; ++i) {
+    AddQuestion({i + 2, NewCommand(std::to_string(i)), "home", kAliceAndBob}, log_);
+  }
+  DropRedundantQuestions([](const NotedQuestion&) { return false; }, log_);
+  EXPECT_EQ(log_.size(), kRecentQuestions + 1);
+  EXPECT_EQ(log_.front().receivers, kAlice);
+}
+
+TEST_F(NotedQuestions, ACutLogIsDamaged) {
   Ask(NewCommand("own"), kAlice);
   Ask(NewCommand("own"), kAlice);
   const std::string whole = EncodeQuestionLog(log_);
   for (size_t size = 0; size < whole.size(); ++size) {
-    EXPECT_TRUE(DecodeQuestionLog(whole.substr(0, size)).empty()) << size;
+    EXPECT_FALSE(DecodeQuestionLog(whole.substr(0, size)).has_value()) << size;
   }
 }
 

@@ -44,7 +44,9 @@ class CommandFailed(AssertionError):
 def forget_questions(variables=os.environ):
     """All cases run in one process. After this call, `ask -c` treats it as a new script."""
     state = variables.get("XDG_STATE_HOME") or f"{variables['HOME']}/.local/state"
-    pathlib.Path(state, "decentd/conversations/questions").unlink(missing_ok=True)
+    log = pathlib.Path(state, "decentd/conversations/questions")
+    if log.parent.exists():
+        log.write_bytes(b"decentd questions 3\n\0\0")  # a missing log would count as lost
 
 
 def find_program(name):

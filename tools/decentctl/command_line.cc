@@ -15,7 +15,7 @@
 #include "node/base/help/definitions.h"
 #include "node/base/text/text.h"
 #include "tools/decentctl/asking/id_file.h"
-#include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/question_file.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/exit_codes.h"
@@ -115,13 +115,11 @@ void AllowTextAfterHyphens(CLI::App& ask) {
 bool BeginsQuestion(const CLI::App& app, const std::vector<std::string_view>& words) {
   // Beside other words, this flag can be the text of a script's question.
   if (words.size() == 2 && (words[1] == "--help" || words[1] == "-h")) return false;
-  const auto named = std::ranges::find_if(words, [&](std::string_view word) {
-    return !app.get_subcommands([&](const CLI::App* one) { return one->get_name() == word; })
-                .empty();
-  });
-  const std::string command = named != words.end() ? std::string(*named)
-                                                   : help::MeantWord(std::string(words.front()),
-                                                                     {"ask", "check", "review"});
+  const std::string_view command = words.front();
+  const bool is_known =
+      !app.get_subcommands([&](const CLI::App* one) { return one->get_name() == command; }).empty();
+  // The user can have misspelt or forgotten `ask`. A single word has no choice of members.
+  if (!is_known) return words.size() > 1 && command != "--help" && command != "-h";
   const auto has = [&](std::string_view flag) {
     return std::ranges::any_of(words,
                                [&](std::string_view word) { return word.starts_with(flag); });

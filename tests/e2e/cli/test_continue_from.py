@@ -6,7 +6,7 @@ import unittest
 from exit_statuses import ERROR, USAGE
 from fake_model import ANSWER, text_of
 from finders import DIFF, Finders
-from programs import wait_until
+from programs import forget_questions, wait_until
 from up_home import Home
 
 
@@ -33,6 +33,7 @@ class StoredRounds(unittest.TestCase):
         self.first.requests.clear()
         home.run("ask", "--continue-from", private[:8] + "x", "And?", expect=USAGE)
         home.run("ask", "-c", "And then?", expect=ERROR)
+        forget_questions(home.variables)
         system, question, *rest = self.follow(private)
         self.assertEqual(system, ("system", "Be brief."))
         self.assertIn("my diagnosis", question[1])

@@ -8,6 +8,7 @@ import unittest
 
 from exit_statuses import ERROR, OK, USAGE
 from http_client import get
+from programs import forget_questions
 from terminal import Terminal
 from up_home import Home
 
@@ -52,6 +53,9 @@ class TwoMembers(unittest.TestCase):
         cls.council.begin(owner, "gpt", "llama")
         cls.home, cls.models = cls.council.home, cls.council.models
         cls.reaches = cls.council.reaches
+
+    def setUp(self):
+        forget_questions(self.home.variables)
 
     def person(self, *words, reply):
         self.council.asked()

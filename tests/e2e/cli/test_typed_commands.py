@@ -133,12 +133,84 @@ class TwoMembers(unittest.TestCase):
                 self.assertEqual(self.shell().enter("setsid -w bash script"), (ERROR, None))
                 self.assertFalse(self.is_shared())
 
+    def assert_helper_takes_no_follow_up(self, before):
+        line = f"{before}; sh -c 'exec decentctl ask -q Public'; decentctl ask -c Secret too"
+        forget_questions(self.variables)
+        status, question = self.shell().enter(line)
+        self.assertEqual((status, '"Public"' in (question or "")), (ERROR, True))
+        self.script(line)
+        self.assertEqual(self.shell().enter("setsid -w bash script"), (ERROR, None))
+        self.assertFalse(self.is_shared())
+
+    def test_a_helper_does_not_take_the_follow_up_of_a_failed_question(self):
+        for words in (
+            "ask -m gpt --file missing Mine",
+            "ask --members gpt --file missing Mine",
+            "ask -m decent-merge:gpt --file missing Mine",
+            "ask -m decent-solo Mine",
+            "ask -m gtp Mine",
+            "ask --modle gpt Mine",
+            "ask \N{EN DASH}m gpt Mine",
+            "ask -m gpt --max-tokens many Mine",
+            "ask -m gpt --config missing Mine",
+            "ask --api-key-file missing Mine",
+            "ask --continue-from abababab Mine",
+            "ask --merge-from abababab",
+            "ask --accept abababab",
+            "aks -m gpt Mine",
+            "-m gpt Mine",
+            "what is my status -m gpt",
+            "check Mine --members gpt --answer-file missing",
+            "review --members gpt --file missing",
+        ):
+            with self.subTest(words):
+                self.assert_helper_takes_no_follow_up(f"decentctl {words}")
+
+    def test_a_helper_does_not_take_the_follow_up_of_a_lost_log(self):
+        log = "~/.local/state/decentd/conversations/questions"
+        elsewhere = "setsid -w decentctl ask -q Other"
+        full_disk = "env --ignore-signal=XFSZ prlimit --fsize=0"
+        for before in (
+            f"{full_disk} {ASK}",
+            f"{ASK}; {full_disk} {elsewhere}; {elsewhere}",
+            f"{ASK}; echo damaged >{log}",
+        ):
+            with self.subTest(before):
+                self.assert_helper_takes_no_follow_up(before)
+        line = "decentctl ask -q Public; decentctl ask -c More"
+        self.script(line)
+        self.assertEqual(self.shell().enter(f"{ASK}; rm {log}; setsid -w sh script"), (OK, None))
+        self.assertEqual(self.shell().enter(line)[0], ERROR)
+
+    def test_a_private_question_outlasts_a_long_log(self):
+        many = "for i in $(seq 520); do setsid -w decentctl ask --file missing; done 2>/dev/null"
+        helper = "sh -c 'exec decentctl ask -q Public'"
+        self.script(f"{ASK}; setsid -w {ASK}; {many}; {helper}; decentctl ask -c Secret too")
+        how = {"env": self.variables, "cwd": self.home.path, "input": b"", "capture_output": True}
+        done = subprocess.run(["setsid", "-w", "bash", "script"], **how, check=False)
+        self.assertEqual((done.returncode, self.is_shared()), (ERROR, False))
+        log = (self.home.path / ".local/state/decentd/conversations/questions").read_bytes()
+        self.assertLess(len(log), 300 * 100)
+
+    def test_a_failed_question_to_the_whole_council_needs_no_reply(self):
+        for words in "-c More", "--forget", "--file missing", "-m decent-merge --file missing":
+            forget_questions(self.variables)
+            failed = f"decentctl ask {words} 2>/dev/null"
+            line = f"{failed}; decentctl ask -q Public; decentctl ask -c More"
+            self.script(line)
+            self.assertEqual(self.shell().enter("setsid -w sh script"), (OK, None), words)
+            self.assertEqual(self.shell().enter(line), (OK, None), words)
+
     def test_a_helper_does_not_take_the_follow_up_of_another_terminal(self):
         line = "sh -c 'exec decentctl ask -q Public'; decentctl ask -c Secret too"
         self.shell().enter(ASK)
         status, question = self.shell().enter(line)
         self.assertEqual((status, '"Public"' in question, self.is_shared()), (ERROR, True, False))
-        self.script("decentctl ask -q Public; decentctl ask -c More")
+        for ending in "2>&1 | cat", "2>/dev/null", "& wait $!":
+            status, question = self.shell().enter(f"set -o pipefail; {line} {ending}")
+            self.assertEqual((status, question, self.is_shared()), (ERROR, None, False), ending)
+        self.script("decentctl ask -q Public; decentctl ask -c More; exit")
+        self.assertEqual(self.shell().enter("sh script 2>/dev/null"), (OK, None))
         self.assertEqual(self.shell().enter("setsid -w sh script"), (OK, None))
 
     def test_a_client_without_a_roster_follows_up_beside_other_questions(self):

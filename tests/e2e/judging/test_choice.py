@@ -9,7 +9,7 @@ from exit_statuses import ERROR, LOW_CONFIDENCE, REFUSED, USAGE
 from fake_model import ANSWER, JUDGE, FakeModel
 from http_client import get
 from http_cluster import CHAT, KEY, HttpClient, HttpCluster, authorized, error_code, question
-from programs import ROOT, decentctl, decentctl_json
+from programs import ROOT, decentctl, decentctl_json, forget_questions
 from releases import edit
 from shared_cluster import SharedCluster
 from up_home import THREE, Home
@@ -280,6 +280,7 @@ class Up(unittest.TestCase):
 
         respond = up(*THREE)
         home.run("ask", "Private?", "--members", "dave", expect=USAGE)  # the witness
+        forget_questions(home.variables)
         self.assertEqual(names_in(home.ask("--members", "fake-2")), ["carol"])
         self.assertIn("unchecked · fake-2", home.run("ask", "-c", "And?", "--short").stdout)
         first = respond(model="decent:fake-2", input="Private?")

@@ -17,7 +17,7 @@ class Ask(Command):
         self.remember(outcome, self.asked | self.shown(outcome)[1])
 
     def in_helper(self):
-        """A helper asks a question of its own, after an answer to its caller."""
+        """A helper asks a question of its own, after one of its caller."""
         self.is_hidden = True
         self.begin()
 
@@ -57,7 +57,7 @@ class Ask(Command):
             self.ledger.allow(talk.tokens, shown_members)
         if self.choice:
             may = self.asked
-        elif shown_talks:
+        elif self.is_confirmed:
             may = self.asked & shown_members.union(*(talk.may for talk in shown_talks))
         else:
             meant = self.seats.meant_by(self.seat)
@@ -74,7 +74,8 @@ class Ask(Command):
             return self.asked
         if talk.epoch != self.story.epoch:
             self.questions.add(Refusal.NEW_MEMBERS)
-        if any(not talk.may <= one.heard for one in self.seats.since_confirmed_by(self.seat)):
+        earlier = self.seats.since_confirmed_by(self.seat)
+        if self.seats.has_lost_log or any(not talk.may <= one.heard for one in earlier):
             self.refusals.add(Refusal.UNCONFIRMED)
         return self.continues([talk])[1]
 

@@ -89,6 +89,7 @@ class Command(Step):
             self.words += ["--api-key-file", f"../{self.stage.keys[self.limit].name}"]
         before = FULL_DISK if self.mishap is Mishap.FULL_DISK else ()
         if before:
+            self.seats.has_lost_log = True
             self.refusals.add(Refusal.NO_CONVERSATION)
         wrapper = HELPER if self.is_hidden else self.seat.wrapper
         command = [*wrapper, *before, self.stage.home.decentctl, *self.words]
@@ -127,7 +128,8 @@ class Command(Step):
         """For a command without an id. `allow(tokens, members)` adds receivers in the ledger."""
         if not self.certain:
             self.refusals.add(Refusal.UNCONFIRMED)
-        self.is_confirmed = is_confirmed = bool(self.shown(outcome)[0])
+        # If --replace drops the only earlier turn, the title is the command's own text.
+        self.is_confirmed = is_confirmed = bool(TOKEN.search(outcome.agreed_to))
         if self.calls and not is_confirmed and self.seats.needs_confirmation(self.seat):
             self.fault("MISSING CONFIRMATION")
         # A script means to share its own conversation. That needs an id too, but it is no leak.

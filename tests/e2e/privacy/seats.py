@@ -58,6 +58,7 @@ class Seats:
         self._starts = {}  # the number of questions before each script
         self.uses_id_file = uses_id_file
         self.questions = []
+        self.has_lost_log = False  # on a full disk
         self.of_id_file = Question(SCRIPT, frozenset())  # the last command that had to write it
 
     def draw(self, lot, number):
@@ -110,8 +111,8 @@ class Seats:
         known = (one for one in self.questions[::-1] if not one.is_hidden)
         return next((one for one in known if one.seat == seat), None)
 
-    def ends_with_answer_of(self, seat):
-        is_last = any(one.seat == seat and one.is_stored for one in self.questions[-1:])
+    def ends_with_question_of(self, seat):
+        is_last = any(one.seat == seat for one in self.questions[-1:])
         return is_last and not seat.wrapper and not seat.session.startswith("job")
 
     def meant_by(self, seat):

@@ -32,7 +32,7 @@ class Mix:
     changes: float  # the chance that the council changes
     uses_id_file: bool = False
     is_calm: bool = False  # a person and scripts share one terminal, and few steps go wrong
-    helpers: float = 0  # the chance that a helper asks too, after an answer of `ask`
+    helpers: float = 0  # the chance that a helper asks too, after an `ask` or a `review`
 
 
 ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers"), (Review, "of_file")]
@@ -95,7 +95,7 @@ def play(story, only_steps, cleanups):
             getattr(step, method)()
             # A lot of its own keeps the other steps the same.
             has_helper = random.Random(f"{story.seed} {number} helper").random() < mix.helpers
-            if has_helper and kind is Ask and seats.ends_with_answer_of(step.seat):
+            if has_helper and kind in (Ask, Review) and seats.ends_with_question_of(step.seat):
                 Ask(story, f"{number}h", seats, step.seat).in_helper()
     if story.faults:
         raise Finding(", ".join(story.faults))

@@ -5,17 +5,21 @@
 #include <memory>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "node/base/help/definitions.h"
 #include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/questions/asking/council_models.h"
+#include "node/questions/asking/policies/solo.h"
 #include "node/questions/asking/proof_file.h"
 #include "tools/decentctl/ask/print_result.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/conversation.h"
 #include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/question_file.h"
 #include "tools/decentctl/asking/question_input.h"
 #include "tools/decentctl/asking/revising.h"
 #include "tools/decentctl/base/output_file.h"
@@ -33,6 +37,15 @@ std::vector<std::string> InputFilesOf(const AskOptions& options) {
   for (const auto* files : {&options.files, &options.answer_files, &options.images})
     inputs.insert(inputs.end(), files->begin(), files->end());
   return inputs;
+}
+
+// Whether the options can limit the question to some members.
+bool RestrictsMembers(const AskOptions& options) {
+  const bool is_policy = FindPolicy(options.model) != nullptr && options.model != kSoloModelName;
+  const bool names_council = options.model.empty() || options.model == kModelName || is_policy;
+  const bool may_be_limited = !options.api_key_file.empty();
+  return !names_council || !options.members.empty() || may_be_limited || options.continue_from ||
+         options.merge_from;
 }
 
 // Runs before the question is sent, because a round costs money.
@@ -130,6 +143,7 @@ ExitCode RunForget(const Context& context, const CLI::App& ask, const AskOptions
     return context.Fail(ExitCode::kUsage, Concat("--forget asks no question, so it allows no ",
                                                  other, "; see also --replace"));
   }
+  NoteUnrestrictedQuestion();
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
   if (!setup.ok()) return context.Fail(setup.status());
   const absl::Status removed = LastConversation(*setup).ForgetStopped();
@@ -213,6 +227,9 @@ void AddCheckCommand(CLI::App& app, Context& context) {
 }  // namespace
 
 ExitCode RunAsk(Context& context, const AskOptions& options) {
+  const absl::Cleanup note = [&] {
+    if (!RestrictsMembers(options)) NoteUnrestrictedQuestion();
+  };
   const bool has_question = !options.merge_from && !(options.checks && options.answer_files.empty());
   absl::StatusOr<ChatMessage> question = ChatMessage{};
   if (has_question) question = ReadQuestionInput(context, options);

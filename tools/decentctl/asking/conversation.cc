@@ -41,8 +41,9 @@ std::variant<Answered, ExitCode> InquireInConversation(const Context& context, A
   const LastConversation last(prepared.setup);
   // Inquire reports a refusal of the gate.
   if (const Roster* roster = prepared.setup.trusted(); prepared.request.Address(roster).ok()) {
-    last.NoteReceivers(roster != nullptr ? AudienceOf(*roster, prepared.request).members
-                                         : MemberList());
+    // A solo that lacks its member is not meant for all.
+    const bool is_known = roster != nullptr && CheckChoice(*roster, prepared.request).ok();
+    last.NoteReceivers(is_known ? AudienceOf(*roster, prepared.request).members : MemberList());
   }
   options.on_round = [&, on_round = options.on_round](const RoundId& round) {
     if (options.remembers) last.NoteRound(round);

@@ -13,6 +13,7 @@
 #include "node/questions/asking/council_models.h"
 #include "node/questions/asking/policies/solo.h"
 #include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/asking/unanswered.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/member_names.h"
@@ -81,9 +82,9 @@ const char* CauseOfDoubt(Doubt doubt) {
     case Doubt::kNarrowerQuestion:
       return "a later question in another session has left out a member of this conversation";
     case Doubt::kNarrowerBefore:
-      return "an earlier question in this session has not gone to all members of this one";
+      return "an earlier question in this session may have been for fewer members";
     case Doubt::kNarrowerAnywhere:
-      return "an earlier question in another shell has not gone to all members of this one";
+      return "a question in another shell, or to another council, may have been for fewer members";
     case Doubt::kNone:
       break;
   }
@@ -240,9 +241,12 @@ std::string NoticeOfDoubt(const EarlierConversation& earlier) {
 }
 
 ExitCode FailOfDoubt(const Context& context, const EarlierConversation& earlier) {
+  const bool choice_helps =
+      DoubtThatRemains(earlier.doubt, NewWords::kNoneOrAddressed) == Doubt::kNone;
   return context.Fail(
       ExitCode::kError,
-      Concat("the conversation is not confirmed: ", CauseOfDoubt(earlier.doubt), kAdviceOfId));
+      Concat("the conversation is not confirmed: ", CauseOfDoubt(earlier.doubt), kAdviceOfId,
+             choice_helps ? " Or name the members with -m MODEL, or all with -m decent." : ""));
 }
 
 ExitCode FollowConversation(const Context& context, const AskOptions& options, OnlineSetup& setup,
@@ -259,7 +263,8 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
                         "--replace: your last question was not stopped; no question was asked");
   }
   if (options.estimate) earlier.doubt = Doubt::kNone;  // it sends no text
-  const NewWords author = IsPersonPresent() ? NewWords::kOfPerson : NewWords::kOfScript;
+  const bool is_typed = IsPersonPresent() || IsJobOfTerminal();
+  const NewWords author = is_typed ? NewWords::kOfPerson : NewWords::kOfScript;
   earlier.doubt = DoubtThatRemains(earlier.doubt, chooses ? NewWords::kNoneOrAddressed : author);
   if (earlier.doubt != Doubt::kNone && !IsPersonPresent()) return FailOfDoubt(context, earlier);
   if (earlier.doubt != Doubt::kNone && earlier.stopped && !options.replaces) {

@@ -3,17 +3,16 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <ranges>
 #include <utility>
 
-#include "absl/time/clock.h"
 #include "crypto/keyfile.h"
 #include "node/base/process/file_lock.h"
 #include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "tools/decentctl/asking/conversation_files.h"
+#include "tools/decentctl/asking/question_file.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/base/state_folder.h"
@@ -26,50 +25,13 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kTerminalPlace = "terminal-";
-constexpr std::chrono::days kLifeOfForeignTerminal{30};
 constexpr char kLateAnswer[] = "a later question has replaced its conversation";
-
-uint64_t NewQuestionId() { return static_cast<uint64_t>(absl::GetCurrentTimeNanos()); }
-
-// Of this command's question, or 0 if it has none.
-uint64_t& OwnQuestionId() {
-  static uint64_t id = 0;
-  return id;
-}
-
-// Its lock covers the log and all conversations, unless the file system has no locks.
-fs::path FolderOfConversations() { return UserStateFolder() / "conversations"; }
-fs::path QuestionLogFile() { return FolderOfConversations() / "questions"; }
-
-QuestionLog ReadQuestionLog() {
-  // In a read-only folder, the log lacks the later questions.
-  if (access(FolderOfConversations().c_str(), W_OK) != 0) return {};
-  return DecodeQuestionLog(ReadFileBytes(QuestionLogFile(), limits::kMaxBundleBytes).value_or(""));
-}
-
-// An outdated log must not stay, and a removal also works on a full disk.
-void WriteQuestionLog(const QuestionLog& log) {
-  if (!ReplaceFile(QuestionLogFile(), EncodeQuestionLog(log), 0600).ok()) ForgetQuestions();
-}
 
 bool HasConversationAt(const std::string& stem) {
   return up::Exists(stem + kStoppedEnding) || up::Exists(stem + kConversationEnding);
 }
 
 }  // namespace
-
-void NoteQuestion() {
-  if (UserStateFolder().empty() || !MakeFolders(FolderOfConversations()).ok()) return;
-  const Descriptor lock = LockFolder(FolderOfConversations());
-  OwnQuestionId() = NewQuestionId();
-  QuestionLog log = ReadQuestionLog();
-  AddQuestion({OwnQuestionId(), OriginOfCommand()}, log);
-  WriteQuestionLog(log);
-}
-
-void ForgetQuestions() {
-  if (!UserStateFolder().empty()) unlink(QuestionLogFile().c_str());
-}
 
 LastConversation::LastConversation(const OnlineSetup& setup)
     : origin_(OriginOfCommand()), question_(OwnQuestionId()) {
@@ -178,16 +140,11 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
 void LastConversation::NoteConfirmation(const EarlierConversation& conversation) const {
   if (question_ != 0) return ChangeQuestion([](NotedQuestion& own) { own.is_confirmed = true; });
   if (folder_.empty()) return;
-  const Descriptor lock = LockFolder(FolderOfConversations());
-  QuestionLog log = ReadQuestionLog();
-  AddQuestion({.id = NewQuestionId(),
-               .origin = origin_,
-               .council = folder_.filename(),
-               .receivers = conversation.receivers().members,
-               .answer = Sha256(conversation.answer_bytes),
-               .is_confirmed = true},
-              log);
-  WriteQuestionLog(log);
+  AppendQuestion({.origin = origin_,
+                  .council = folder_.filename(),
+                  .receivers = conversation.receivers().members,
+                  .answer = Sha256(conversation.answer_bytes),
+                  .is_confirmed = true});
 }
 
 void LastConversation::ChangeQuestion(const std::function<void(NotedQuestion&)>& change) const {

@@ -15,12 +15,6 @@
 
 namespace decentd {
 
-// Adds this command's question to the log, without receivers. Call it before anything can fail.
-// Otherwise, a later command would mistake an older conversation for this one.
-void NoteQuestion();
-// Removes the log of all councils, so that each conversation needs a confirmation.
-void ForgetQuestions();
-
 // A question whose command has not stored an answer yet.
 struct OpenQuestion {
   uint64_t id = 0;  // as in the log, or 0 for the mark of an earlier release

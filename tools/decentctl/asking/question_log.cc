@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "node/core/bytes.h"
@@ -11,7 +12,7 @@
 namespace decentd {
 namespace {
 
-constexpr std::string_view kQuestionLogStart = "decentd questions 2\n";
+constexpr std::string_view kQuestionLogStart = "decentd questions 3\n";
 
 // A shell can replace itself by its last command. It remains the parent of that command.
 CommandOrigin AfterReplacement(std::span<const NotedQuestion> log, CommandOrigin origin) {
@@ -35,6 +36,22 @@ size_t PositionInLog(const QuestionLog& log, const CommandOrigin& origin) {
   return position;
 }
 
+// A question that has failed before its members were known can have been meant for only one.
+bool LeavesOutReceiver(const NotedQuestion& question, const FoundAnswer& found) {
+  if (question.receivers.empty()) return !question.is_unrestricted;
+  return !MembersOutside(found.receivers, question.receivers).empty();
+}
+
+// Two questions of one session with equal results cause the same doubts.
+std::string EffectOf(const NotedQuestion& question) {
+  ByteWriter out;
+  out.String(question.council);
+  WriteStoredChoice(question.receivers, out);
+  out.U8(question.is_confirmed ? 1 : 0);
+  out.U8(question.is_unrestricted ? 1 : 0);
+  return out.bytes();
+}
+
 // A helper that replaces itself with decentctl has the same parent as its caller, as have the
 // threads of a program and adopted orphans. So the user can mean a question before the last one.
 Doubt DoubtOfEarlier(const FoundAnswer& found, std::span<const NotedQuestion> earlier,
@@ -42,24 +59,55 @@ Doubt DoubtOfEarlier(const FoundAnswer& found, std::span<const NotedQuestion> ea
   Doubt doubt = Doubt::kNone;
   bool has_confirmed = false;  // a later conversation, in any session
   for (const NotedQuestion& one : std::views::reverse(earlier)) {
-    if (one.council != found.council || one.receivers.empty()) continue;
-    const bool is_here = one.origin.session == origin.session && one.origin.self >= origin.parent;
-    const bool is_narrower = !MembersOutside(found.receivers, one.receivers).empty();
+    const bool has_session = one.origin.session == origin.session ||
+                             one.origin.session == SpaceOfSession(origin.session);
+    const bool is_here = has_session && one.origin.self >= origin.parent;
+    const bool is_elsewhere = !one.council.empty() && one.council != found.council;
+    const bool is_narrower = !is_elsewhere && LeavesOutReceiver(one, found);
+    const bool is_confirmed = one.is_confirmed && !is_elsewhere && !one.receivers.empty();
     if (is_narrower && is_here) return Doubt::kNarrowerBefore;
-    if (is_narrower && !has_confirmed) doubt = Doubt::kNarrowerAnywhere;
-    if (one.is_confirmed && is_here && one.origin.parent == origin.parent) break;
-    has_confirmed |= one.is_confirmed;
+    // A person can forget to repeat the option that has named another council.
+    if ((is_narrower || is_elsewhere) && !has_confirmed) doubt = Doubt::kNarrowerAnywhere;
+    if (is_confirmed && is_here && one.origin.parent == origin.parent) break;
+    has_confirmed |= is_confirmed;
   }
   return doubt;
 }
 
 }  // namespace
 
+std::string_view SpaceOfSession(std::string_view session) {
+  return session.substr(0, session.find('-'));
+}
+
 void AddQuestion(NotedQuestion question, QuestionLog& log) {
-  if (log.size() >= kMaxNotedQuestions) log.erase(log.begin());
   question.origin = AfterReplacement(log, question.origin);
   const auto position = static_cast<ptrdiff_t>(PositionInLog(log, question.origin));
   log.insert(log.begin() + position, std::move(question));
+}
+
+NotedQuestion LostQuestions(const CommandOrigin& noticed_by) {
+  // No command has this id, because 0 means none and the others are times.
+  return {.id = 1,
+          .origin = {.session = std::string(SpaceOfSession(noticed_by.session)),
+                     .self = noticed_by.self}};
+}
+
+void DropRedundantQuestions(const std::function<bool(const NotedQuestion&)>& has_open_session,
+                            QuestionLog& log) {
+  std::set<std::pair<std::string, std::string>> later;  // effects, by session or for any session
+  QuestionLog kept;
+  for (NotedQuestion& one : std::views::reverse(log)) {
+    const bool is_old = kept.size() >= kRecentQuestions;
+    const std::string effect = EffectOf(one);
+    const bool is_last_of_session = later.emplace(effect, one.origin.session).second;
+    const bool is_last = later.emplace(effect, "any").second;
+    if (is_old && !is_last && !(is_last_of_session && has_open_session(one))) continue;
+    if (is_old) one.round.reset();  // the questions that have replaced it can be gone
+    kept.push_back(std::move(one));
+  }
+  std::ranges::reverse(kept);
+  log = std::move(kept);
 }
 
 std::span<const NotedQuestion> QuestionsBefore(const QuestionLog& log, uint64_t id,
@@ -110,13 +158,14 @@ std::string EncodeQuestionLog(const QuestionLog& log) {
     out.String(one.round ? one.round->Hex() : "");
     out.String(one.answer ? one.answer->Hex() : "");
     out.U8(one.is_confirmed ? 1 : 0);
+    out.U8(one.is_unrestricted ? 1 : 0);
   }
   return out.bytes();
 }
 
-QuestionLog DecodeQuestionLog(std::string_view bytes) {
+std::optional<QuestionLog> DecodeQuestionLog(std::string_view bytes) {
   ByteReader in(bytes);
-  if (in.Raw(kQuestionLogStart.size()) != kQuestionLogStart) return {};
+  if (in.Raw(kQuestionLogStart.size()) != kQuestionLogStart) return std::nullopt;
   QuestionLog log(in.U16());
   for (NotedQuestion& one : log) {
     one.id = in.U64();
@@ -130,8 +179,10 @@ QuestionLog DecodeQuestionLog(std::string_view bytes) {
     if (const std::optional<Digest> round = Digest::FromHex(in.String())) one.round = {*round};
     one.answer = Digest::FromHex(in.String());
     one.is_confirmed = in.U8() == 1;
+    one.is_unrestricted = in.U8() == 1;
   }
-  return in.AtEnd() ? log : QuestionLog();
+  if (!in.AtEnd()) return std::nullopt;
+  return log;
 }
 
 }  // namespace decentd

@@ -4,6 +4,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,9 +24,12 @@ struct ProcessKey {
 
 // Where a command runs.
 struct CommandOrigin {
-  std::string session{};  // empty if it is unknown
+  std::string session{};  // "SPACE-NUMBER", or empty if it is unknown
   ProcessKey parent{}, self{};
 };
+
+// The part of a session's name that identifies a machine, its boot and its container.
+std::string_view SpaceOfSession(std::string_view session);
 
 // An `ask`, a `review`, a `check --answer-file`, or a `check` that a person has confirmed.
 struct NotedQuestion {
@@ -37,10 +41,12 @@ struct NotedQuestion {
   std::optional<Digest> answer{};  // of the stored conversation, without its checks
   // A person has agreed to this conversation, so its parent no longer means an older one.
   bool is_confirmed = false;
+  // Its options are valid, and cannot limit its members. So it is not private by itself.
+  bool is_unrestricted = false;
 };
 
 using QuestionLog = std::vector<NotedQuestion>;  // the oldest one comes first
-inline constexpr size_t kMaxNotedQuestions = 500;
+inline constexpr size_t kRecentQuestions = 250;
 
 // The reason why a person must confirm a conversation.
 enum class Doubt : uint8_t {
@@ -54,8 +60,13 @@ enum class Doubt : uint8_t {
   kNarrowerAnywhere,  // since the last confirmation
 };
 
-// Also drops the oldest question of a full log.
 void AddQuestion(NotedQuestion question, QuestionLog& log);
+// Stands for the questions of a lost log, in each session of the space. `noticed_by`: the first
+// command after the loss. With an unknown origin, the result concerns only a person.
+NotedQuestion LostQuestions(const CommandOrigin& noticed_by);
+// Keeps the recent questions. An older one goes only if a later one causes the same doubts.
+void DropRedundantQuestions(const std::function<bool(const NotedQuestion&)>& has_open_session,
+                            QuestionLog& log);
 // The questions that precede a command. `id`: of the command's own question, if it has one.
 std::span<const NotedQuestion> QuestionsBefore(const QuestionLog& log, uint64_t id,
                                                const CommandOrigin& origin);
@@ -76,7 +87,7 @@ enum class NewWords : uint8_t { kNoneOrAddressed, kOfScript, kOfPerson };
 Doubt DoubtThatRemains(Doubt doubt, NewWords words);
 
 std::string EncodeQuestionLog(const QuestionLog& log);
-// A damaged log is empty, so each conversation then needs a confirmation.
-QuestionLog DecodeQuestionLog(std::string_view bytes);
+// No value if the log is damaged.
+std::optional<QuestionLog> DecodeQuestionLog(std::string_view bytes);
 
 }  // namespace decentd

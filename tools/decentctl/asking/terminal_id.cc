@@ -1,5 +1,7 @@
 #include "tools/decentctl/asking/terminal_id.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -69,6 +71,10 @@ bool RunsAlias(const ProcessFacts& git) {
 
 }  // namespace
 
+bool IsJobOfTerminal() {
+  return StatOfProcess("self").terminal != "0" && getpgid(getppid()) != getpgrp();
+}
+
 bool IsStartedByGit() {
   return !std::ranges::all_of(GitProcessesAbove(FactsOfProcess("self")), RunsAlias);
 }
@@ -84,6 +90,17 @@ CommandOrigin OriginOfCommand() {
   return {.session = Concat(SpaceOfProcesses(), "-", self.session),
           .parent = KeyOfProcess(has_parent ? parent : self),
           .self = KeyOfProcess(self)};
+}
+
+std::set<std::string> OpenSessions() {
+  const std::string space = SpaceOfProcesses();
+  std::set<std::string> sessions;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc", ignored)) {
+    const ProcessStat process = StatOfProcess(entry.path().filename().string());
+    if (!process.pid.empty()) sessions.insert(Concat(space, "-", process.session));
+  }
+  return sessions;
 }
 
 std::string IdOfTerminal() {

@@ -8,6 +8,7 @@
 #include "node/config/roster_file.h"
 #include "node/config/stored_keys.h"
 #include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/question_file.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/state_folder.h"
 #include "tools/decentctl/base/table_states.h"
@@ -138,8 +139,8 @@ absl::Status DeleteWhole(const fs::path& path) {
 // Only the client's files lead to the conversations, and only CompleteFile marks the folder as a
 // council. They therefore stay until the files before them are gone.
 absl::Status DeleteCouncil(const fs::path& folder) {
-  ForgetQuestions();  // the log names the council's models
   absl::Status status = DeleteWhole(ConversationsOf(folder));
+  ForgetQuestions();  // the log names the council's models
   if (status.ok() && LastFolder() == folder) {
     status = DeleteWhole(LocalClientLink(ProcessEnvironment()));
   }
