@@ -17,11 +17,6 @@ const char* __lsan_default_suppressions() {
 // gRPC, Abseil and RocksDB order their own accesses with atomics, which are invisible.
 const char* __tsan_default_options() { return "ignore_noninstrumented_modules=1"; }
 
-// gRPC ends an accepted call after its last callback, but counts the callbacks inside the library.
-const char* __tsan_default_suppressions() {
-  return "race:grpc::internal::CallbackBidiHandler*::CallOnDone";
-}
-
 }  // extern "C"
 
 // gRPC's inline code is instrumented, but the library passes its objects between threads. These
@@ -29,6 +24,7 @@ const char* __tsan_default_suppressions() {
 // of each callback.
 #ifdef __has_feature
 #if __has_feature(thread_sanitizer)
+#include <grpcpp/support/server_callback.h>
 #include <sanitizer/tsan_interface.h>
 
 namespace {
@@ -60,6 +56,14 @@ grpc_call_error grpc_call_start_batch(grpc_call* call, const grpc_op* ops, size_
   auto* ordered = new OrderedCallback{{&OrderedCallback::Run, callback->inlineable}, callback};
   __tsan_release(ordered);
   return OfLibrary<&grpc_call_start_batch>(__func__)(call, ops, count, ordered, reserved);
+}
+
+// An accepted call ends after its last callback, which the library itself can count.
+void grpc::internal::ServerCallbackCall::ScheduleOnDone(bool inline_ondone) {
+  static const auto of_library = reinterpret_cast<void (*)(ServerCallbackCall*, bool)>(
+      dlsym(RTLD_NEXT, "_ZN4grpc8internal18ServerCallbackCall14ScheduleOnDoneEb"));
+  __tsan_acquire(&callbacks_outstanding_);
+  of_library(this, inline_ondone);
 }
 
 void gpr_mu_lock(gpr_mu* mutex) {
