@@ -57,7 +57,9 @@ class RoundsOfRequestTest : public ::testing::Test {
 };
 
 TEST_F(RoundsOfRequestTest, ARequestReadsEachRoundOnce) {
-  const RoundId decided = Store(), failed = Store({.abstaining_workers = {0, 1, 2, 3}});
+  testing::BundleOptions without_answers;
+  without_answers.abstaining_workers = {0, 1, 2, 3};
+  const RoundId decided = Store(), failed = Store(without_answers);
   const RoundId damaged = Store(), previous = Store();
   council_.SetBundle(damaged, "no proof");
   RoundsOfRequest request;

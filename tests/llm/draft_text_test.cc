@@ -104,8 +104,8 @@ TEST(DraftText, EachDraftOfARandomReplyBeginsItsAnswer) {
     if (run % 3 > 0) conversation->offer.tools = {{"now", "", "{}"}};
     ModelCall call;
     call.conversation = conversation;
-    const DraftRules rules{.markup = {.has_tools = run % 3 > 0},
-                           .stop = conversation->sampling.stop};
+    const MarkupRules markup{.has_tools = run % 3 > 0};
+    const DraftRules rules{.markup = markup, .stop = conversation->sampling.stop};
     const std::string reply = RandomReply(random);
     const auto cleaned = CleanReply(call, {.text = reply});
     ASSERT_TRUE(std::holds_alternative<Completion>(cleaned)) << reply;
@@ -122,8 +122,9 @@ TEST(DraftText, EachDraftOfARandomReplyBeginsItsAnswer) {
 TEST(GrowingDraft, ShowsTheDraftOfTheWholeReply) {
   std::mt19937 random(119);
   for (int run = 0; run < 150; ++run) {
+    const MarkupRules markup{.has_tools = run % 3 > 0};
     const DraftRules rules{.begins_in_thought = run % 7 == 0,
-                           .markup = {.has_tools = run % 3 > 0},
+                           .markup = markup,
                            .stop = run % 4 == 0 ? std::vector<std::string>{"END", "\n\nQ:"}
                                                 : std::vector<std::string>()};
     std::string reply = run % 5 == 0 ? "<think>Hm.</think><answer>" : "";

@@ -158,7 +158,7 @@ TEST(Languages, ValidJsonKeepsAllMarksAsText) {
 }
 
 TEST(Languages, AnExampleAfterAColonIsNoToolCall) {
-  const ToolOffer offer{.tools = {{.name = "run", .parameters = "{}"}}};
+  const ToolOffer offer{.tools = {{.name = "run", .description = "", .parameters = "{}"}}};
   const std::string call = R"(<tool_call>{"name": "run", "arguments": {}}</tool_call>)";
   const auto calls = [&](std::string text) {
     return TakeCallsFromText(offer, false, text).value().size();
