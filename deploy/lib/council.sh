@@ -72,6 +72,8 @@ ask_and_verify() {
     form=(--config "$client_config")
   DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --id-file "$dir/run/round" \
     "${form[@]}" -- "$1" </dev/null || status=$?
+  # The small model often writes until its token limit, and decentctl has printed a warning.
+  ((status != 18)) || status=0
   # A failed round has a proof too.
   ((status == 0 || status == 2)) ||
     fail_with_log "$first_log" "no answer from the council (exit status of decentctl ask: $status)"

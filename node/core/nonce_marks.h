@@ -53,7 +53,7 @@ inline std::optional<ConfidenceLevel> MinConfidenceOf(const Query& query) {
   return std::nullopt;
 }
 
-// The argument of InquiryResult::Demand that repeats what the query's client has received.
+// The minimum of the client's Demand (node/proof/delivery.h).
 inline std::optional<ConfidenceLevel> DemandOf(const Query& query) {
   for (const std::string_view mark : {kVetoMark, kInstructionsAndVetoMark, kTableRowMark}) {
     if (query.nonce.starts_with(mark)) return MinConfidenceOf(query);

@@ -8,10 +8,13 @@
 
 #include "node/base/text/text.h"
 #include "node/core/equal_answers.h"
+#include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
+#include "node/proof/reported_confidence.h"
+#include "node/proof/veto_words.h"
 
 namespace decentd {
 namespace {
@@ -125,20 +128,47 @@ Delivery DeliveryOfCheck(const CheckedBundle& bundle) {
   return {.reply = {bundle.query.parent->winner, "", "stop", usages[(usages.size() - 1) / 2]}};
 }
 
+// The second pass signs no text, so only the first round has the answer.
+Delivery DeliveryOfKeptAnswer(const CheckedBundle& second, const DeliveryTerms& terms) {
+  if (terms.earlier == nullptr) {
+    return {.ending = Delivery::Ending::kFirstAnswerStays,
+            .cause = Concat("the first answer stays; see round ", second.query.parent->round.Hex())};
+  }
+  return DeliveryOf(*terms.earlier, {.required = terms.required,
+                                     .demand = terms.demand.value_or(Demand{DemandOf(second.query)}),
+                                     .later = &second});
+}
+
+// Empty if the client accepts the winning text. An answer without a level has no agreement, so
+// asking only one member cannot evade a minimum.
+std::string WhyRefused(const CheckedBundle& bundle, Demand demand, const DeliveryTerms& terms) {
+  const std::optional<ConfidenceLevel> minimum = demand.minimum;
+  if (minimum == ConfidenceLevel::kRejected) return "";
+  if (!minimum) return WhyVetoed(bundle);
+  const ReportedConfidence confidence = ConfidenceOf(bundle, terms.earlier, terms.later);
+  if (confidence.level.value_or(ConfidenceLevel::kLow) >= *minimum) return WhyVetoed(bundle);
+  return Concat("min_confidence is ", ConfidenceName(*minimum), ", and its level is ",
+                confidence.level ? ConfidenceName(*confidence.level) : "none", ". ",
+                confidence.text);
+}
+
 }  // namespace
 
 std::string Delivery::Error() const {
   if (cause.empty()) return "";
   if (ending == Ending::kLowConfidence) return "the answer is withheld: " + cause;
+  if (ending == Ending::kFirstAnswerStays) return "the second pass has no answer: " + cause;
   return (ending == Ending::kWithheld ? "the tool call is withheld: " : "the round failed: ") +
          cause;
 }
 
-Delivery DeliveryOf(const CheckedBundle& bundle, const ToolOffer* required) {
+Delivery DeliveryOf(const CheckedBundle& bundle, const DeliveryTerms& terms) {
   using enum Delivery::Ending;
   if (!bundle.aggregate) return DeliveryOfFailure(bundle);
   if (IsCheck(bundle.query)) return DeliveryOfCheck(bundle);
-  Delivery delivery{.reply = DeliveredAnswer(bundle), .assurance = AssuranceOf(bundle, required)};
+  if (KeepsFirstWinner(bundle.reply)) return DeliveryOfKeptAnswer(bundle, terms);
+  Delivery delivery{.reply = DeliveredAnswer(bundle),
+                    .assurance = AssuranceOf(bundle, terms.required)};
   if (delivery.reply.finish_reason == "length") delivery.ending = kTokenLimit;
   if (delivery.reply.finish_reason == "content_filter") delivery.ending = kFiltered;
   if (!delivery.reply.tool_calls.empty()) delivery.ending = kToolCalls;
@@ -147,23 +177,31 @@ Delivery DeliveryOf(const CheckedBundle& bundle, const ToolOffer* required) {
     delivery.cause = WhyCallsFail(bundle, *delivery.assurance);
     delivery.reply.tool_calls.clear();
   }
-  return delivery;
+  if (delivery.assurance || !bundle.query.candidates.empty() || bundle.query.review) return delivery;
+  const Demand demand = terms.demand.value_or(Demand{DemandOf(bundle.query)});
+  std::string cause = WhyRefused(bundle, demand, terms);
+  if (cause.empty()) return delivery;
+  return {.ending = kLowConfidence,
+          .cause = std::move(cause),
+          .withheld_by_default = !demand.minimum,
+          .refused = std::move(delivery.reply)};
 }
 
 const char* EndingName(Delivery::Ending ending) {
   constexpr std::array kNames{"complete", "tool_calls",    "token_limit", "filtered",
                               "refusal",  "withheld",      "too_long",    "picture_unseen",
-                              "failed",   "low_confidence"};
+                              "failed",   "low_confidence", "first_answer_stays"};
   return kNames[static_cast<size_t>(ending)];
 }
 
+bool IsSubjectToVeto(const CheckedBundle& bundle) {
+  return bundle.aggregate && !bundle.query.review && !IsCheck(bundle.query) &&
+         !KeepsFirstWinner(bundle.reply) && !IsWinnerCutByRequest(bundle);
+}
+
 Veto VetoOf(const CheckedBundle& bundle) {
-  if (!bundle.aggregate || bundle.query.review || IsCheck(bundle.query) ||
-      KeepsFirstWinner(bundle.reply)) {
-    return Veto::kNone;
-  }
-  const Veto veto = VetoOf(bundle.roster, *bundle.input, *bundle.aggregate);
-  return veto != Veto::kNone && IsWinnerCutByRequest(bundle) ? Veto::kNone : veto;
+  if (!IsSubjectToVeto(bundle)) return Veto::kNone;
+  return VetoOf(bundle.roster, *bundle.input, *bundle.aggregate);
 }
 
 const char* VetoName(Veto veto) {
@@ -216,11 +254,6 @@ std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle, const ToolOffe
       Assure(bundle.roster, input, winner, agreed, GuardOf(offer, AnswerAt(bundle, winner)));
   HoldForExhaustedJudges(bundle, winner, assurance);
   return assurance;
-}
-
-std::string WhyWithheld(const CheckedBundle& bundle) {
-  const std::optional<Assurance> assurance = AssuranceOf(bundle);
-  return assurance ? WhyCallsFail(bundle, *assurance) : "";
 }
 
 bool PassesGate(const CheckedBundle& bundle, size_t position, double min_score) {

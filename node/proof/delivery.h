@@ -1,5 +1,5 @@
 // A round's result for its client: an answer, tool calls, a refusal or an error.
-// The HTTP API, decentctl and its MCP server all decide this here. Pure.
+// Each surface reads this result, and none decides it again. Pure.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string>
 
 #include "node/core/assurance.h"
+#include "node/core/confidence.h"
 #include "node/core/veto.h"
 #include "node/proof/verify.h"
 
@@ -15,6 +16,8 @@ namespace decentd {
 // A member's own words have passed no judge, so they stand only in the report.
 inline constexpr char kRefusalText[] = "The council's models declined to answer this request.";
 
+// What a round gives to one client. Invariant: `cause` is set exactly if the ending is an error, and
+// `reply` then has nothing that the council has refused.
 struct Delivery {
   enum class Ending : uint8_t {
     kComplete,
@@ -28,6 +31,7 @@ struct Delivery {
     kPictureUnseen,
     kFailed,
     kLowConfidence,  // the answer has a veto, or is below the client's minimum
+    kFirstAnswerStays,  // a second pass without an answer, whose first round is not at hand
   };
 
   Ending ending = Ending::kComplete;
@@ -35,17 +39,34 @@ struct Delivery {
   std::string cause{};                   // of an error, with the next step
   std::optional<Assurance> assurance{};  // of the winner's calls
   bool withheld_by_default = false;      // kLowConfidence, although nobody has set a minimum
+  std::optional<Answer> refused{};       // the winner, with kLowConfidence
 
   std::string Error() const;  // the message for the client; empty for other endings
+  // For people, who read a refused text beside its warning. A program must get only `reply`.
+  const Answer& shown() const { return refused ? *refused : reply; }
 };
 
-// `required`: the offer with the client's requirements for calls, which a query of an older roster
-// cannot carry. Null: the offer of the query.
-Delivery DeliveryOf(const CheckedBundle& bundle, const ToolOffer* required = nullptr);
+// The winners that a client accepts. Without a minimum, these are all that have no veto. The minimum
+// `rejected` accepts each winner. Calls, judgements, reviews and checks have their own rules.
+struct Demand {
+  std::optional<ConfidenceLevel> minimum{};
+};
+
+// What a reader knows beyond the proof. By default, the round's own query decides.
+struct DeliveryTerms {
+  // The offer with the requirements for calls, which a query of an older roster cannot carry.
+  const ToolOffer* required = nullptr;
+  std::optional<Demand> demand{};  // of a later request for the same round
+  const CheckedBundle *earlier = nullptr, *later = nullptr;  // the other pass of a merge
+};
+
+Delivery DeliveryOf(const CheckedBundle& bundle, const DeliveryTerms& terms = {});
 const char* EndingName(Delivery::Ending ending);  // "complete", "tool_calls", ...
 
-// The veto against the text or JSON value that the round delivers. Reviews and checks have none.
-// Neither has an answer that the request's own token limit has cut, because judges dislike the cut.
+// False for reviews and checks. Also for an answer that the request's own token limit has cut,
+// because judges dislike the cut.
+bool IsSubjectToVeto(const CheckedBundle& bundle);
+// The veto against the winning text or JSON value, whatever its client has demanded.
 Veto VetoOf(const CheckedBundle& bundle);
 const char* VetoName(Veto veto);  // "", "objection" or "outnumbered"
 
@@ -66,9 +87,6 @@ Answer DeliveredAnswer(const CheckedBundle& bundle);
 // No value unless a member's answer with tool calls has won.
 std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle,
                                      const ToolOffer* required = nullptr);
-
-// The cause and the next step if the winner's calls are withheld, otherwise empty.
-std::string WhyWithheld(const CheckedBundle& bundle);
 
 // Whether the answer has this score, also from enough judges that have read all of it.
 // REQUIRES: the round is decided.

@@ -121,6 +121,10 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
             : "Unsure: agreement is not measured under this roster's version. See "
               "'decentctl roster upgrade'.";
   }
+  if (out.basis == Basis::kGoodScores && proof.aggregate->tie > 0) {
+    out.text = Concat("Chosen at random from ", proof.aggregate->tie,
+                      " tied answers. There is no result to compare.");
+  }
   if (out.basis == Basis::kGoodScores && !AuthorsOfTooLongAnswers(proof).empty()) {
     out.text = "An answer was too long, and at least one judge did not read it.";
   }
@@ -138,7 +142,7 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
   if (out.basis == Basis::kJudgement || proof.input->sheets.empty()) return out;
   out.judged = static_cast<int>(proof.input->sheets.size());
   out.judges = proof.roster.panel_size(Phase::kSheet);
-  out.objections = ObjectionsAmong(ScoresOfAnswer(proof, winner), proof.roster);
+  out.objections = ObjectionsToWinner(proof);
   if (answers[winner]->tool_calls.empty()) {
     out.result = SharedClaim(proof, winner, EnoughJudges(proof.roster));
   }
@@ -223,6 +227,10 @@ Doubts ScoresOfAnswer(const CheckedBundle& proof, size_t position) {
         {proof.roster.node(sheet.author).name, PointsUnder(proof.roster, entry), entry.reason});
   }
   return scores;
+}
+
+Doubts ObjectionsToWinner(const CheckedBundle& proof) {
+  return ObjectionsAmong(ScoresOfAnswer(proof, WinnerIn(*proof.aggregate)), proof.roster);
 }
 
 std::vector<std::string> ClaimsOfAnswer(const CheckedBundle& proof, size_t position) {

@@ -36,6 +36,8 @@ struct ReportedConfidence : Confidence {
 // These functions need a decided round. `position`: in the input of the aggregation.
 // The score of each judge that assesses the answer.
 std::vector<ReportedConfidence::Doubt> ScoresOfAnswer(const CheckedBundle& proof, size_t position);
+// The scores of the winner that find a fault, in the order of ReportedConfidence::objections.
+std::vector<ReportedConfidence::Doubt> ObjectionsToWinner(const CheckedBundle& proof);
 // The claims of the answer that can stand for its result, at most one of each judge. A judge that
 // reads a rival's result into a vague winner does not speak for the members that agree with it.
 std::vector<std::string> ClaimsOfAnswer(const CheckedBundle& proof, size_t position);

@@ -57,7 +57,7 @@ function signedSections(signed) {
     query?.committee > 0 && ['Committee', plural(query.committee, 'member')],
     query && ['Expiry of the question', fullMoment(query.expiryUnixMs)],
     ['Signed by', words(signers.join(', '))],
-    ['Unchecked', `score, passed, judges, tie, contested, ${delivery ? '' : 'usage, finish_reason, '}` +
+    ['Unchecked', `veto, score, passed, judges, tie, contested, ${delivery ? '' : 'usage, finish_reason, '}` +
       'decent and the order of the losers: only the full proof covers them'],
   ].filter(Boolean);
   const shown = (answer, label) => longText(withCalls(answer.text, answer.toolCalls), label);

@@ -66,6 +66,7 @@ function questionCell(round) {
 function winnerCell(round) {
   if (round.result?.findings) return 'review';
   if (round.result?.check) return 'check';
+  if (round.ending === 'first_answer_stays') return 'the first answer stays';
   const { winner, winner_model: model, assurance } = round.result ?? {};
   return winner ? h('span', { class: 'one-line' }, member(model, winner), withheldBadge(assurance)) : dash('none');
 }
@@ -76,6 +77,7 @@ function confidenceCell(round) {
   if (status !== 'decided') return statusBadge(round);
   if (result?.check) return outcomeBadge(result.check);
   const level = levelBadge(confidence?.level);
+  if (round.ending === 'low_confidence') return [level, ' ', h('span', { class: 'badge status-undecided' }, 'withheld')];
   return checked ? [level, ' ', outcomeBadge(checked)] : level || dash('none');
 }
 

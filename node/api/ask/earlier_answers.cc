@@ -53,8 +53,7 @@ std::shared_ptr<const EarlierAnswer> RoundsOfRequest::ReadReplies(const Sources&
     digests_[round] = digests_[ApprovedId(round)] = std::nullopt;
     return nullptr;
   }
-  InquiryResult ended = ResultOfOneRound(proof);
-  ended.Demand(DemandOf(proof->query));
+  const InquiryResult ended = ResultOfOneRound(proof);
   const bool is_summary = AskedMessages(proof->query).back().content == kAskForSummary;
   std::shared_ptr<const EarlierAnswer> found;
   for (const RoundId& reply : {round, ApprovedId(round)}) {

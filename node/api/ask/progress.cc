@@ -64,6 +64,9 @@ std::string ProgressLines::Last(const CheckedBundle& proof) {
   if (report.delivery.ending == Delivery::Ending::kWithheld) {
     return Concat(missing, "The tool call of ", report.winner->name, " is withheld.\n");
   }
+  if (report.delivery.refused) {
+    return Concat(missing, "The answer of ", report.winner->name, " is withheld.\n");
+  }
   if (proof.query.review || IsCheck(proof.query)) return missing + "The findings are listed.\n";
   if (!report.judged() && proof.verdict.workers == 1) {
     return Concat("Only ", report.winner->name, " was asked, without a judge.\n");

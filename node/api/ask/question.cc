@@ -164,8 +164,8 @@ std::optional<StoredResult> FindResult(const ApiAccess& access, const PublicKey&
   if (!summary.ok() || !stored) return std::nullopt;
   const int64_t created = summary->started_unix_ms / 1000;
   const ToolOffer required = WithPolicies(access, client, stored->query.offer);
-  InquiryResult ended = ResultOfOneRound(stored, &required);
-  ended.Demand(MinimumFor(access, client, stored->query, DemandOf(stored->query)));
+  const Demand demand{MinimumFor(access, client, stored->query, DemandOf(stored->query))};
+  const InquiryResult ended = ResultOfOneRound(stored, &required, demand);
   if (reply == round) {
     std::variant<RoundResult, ApiError> result = ResultForClient(
         access, client, OnWithheld::kDefault, ended, {{"decent", DecentJson(ReportOf(ended))}});

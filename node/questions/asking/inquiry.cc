@@ -10,7 +10,6 @@
 #include "node/core/second_pass.h"
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
-#include "node/proof/veto_words.h"
 #include "node/questions/asking/council_models.h"
 #include "node/questions/asking/optional_pictures.h"
 #include "node/questions/asking/picture_readers.h"
@@ -72,16 +71,6 @@ bool HasReply(const CheckedBundle& proof) {
   return proof.aggregate && !KeepsFirstWinner(proof.reply);
 }
 
-// Empty if the answer meets the minimum. An answer without a level has no agreement, so asking only
-// one member cannot evade a minimum.
-std::string WhyBelowMinimum(const ReportedConfidence& confidence,
-                            std::optional<ConfidenceLevel> minimum) {
-  if (!minimum || confidence.level.value_or(ConfidenceLevel::kLow) >= *minimum) return "";
-  return Concat("min_confidence is ", ConfidenceName(*minimum), ", and its level is ",
-                confidence.level ? ConfidenceName(*confidence.level) : "none", ". ",
-                confidence.text);
-}
-
 }  // namespace
 
 std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
@@ -106,26 +95,14 @@ std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
 }
 
 void InquiryResult::Derive() {
-  delivery = DeliveryOf(*proof, &required);
+  delivery = DeliveryOf(*proof, {&required, demand, earlier.get(), later.get()});
   confidence = ConfidenceOf(*proof, earlier.get(), later.get());
 }
 
-void InquiryResult::Demand(std::optional<ConfidenceLevel> minimum) {
-  if (minimum == ConfidenceLevel::kRejected || !proof->aggregate ||
-      !proof->query.candidates.empty() || proof->query.review || IsCheck(proof->query) ||
-      delivery.assurance) {
-    return;
-  }
-  std::string cause = WhyBelowMinimum(confidence, minimum);
-  if (cause.empty()) cause = WhyVetoed(*proof);
-  if (cause.empty()) return;
-  delivery = {.ending = Delivery::Ending::kLowConfidence,
-              .cause = std::move(cause),
-              .withheld_by_default = !minimum};
-}
-
-InquiryResult ResultOfOneRound(SharedProof proof, const ToolOffer* required) {
+InquiryResult ResultOfOneRound(SharedProof proof, const ToolOffer* required,
+                               std::optional<Demand> demand) {
   InquiryResult result{std::move(proof)};
+  result.demand = demand;
   result.bill = BillOf(*result.proof);
   result.required = required != nullptr ? *required : result.proof->query.offer;
   result.Derive();
@@ -236,8 +213,8 @@ std::optional<InquiryResult> Inquiry::Result() const {
   if (open_) result.bill += Bill{.tokens_known = false, .cost_known = false};
   result.without_pictures = without_pictures_;
   result.required = first_.offer;
+  result.demand = Demand{first_.min_confidence};  // a table or a revision reuses stored rounds
   result.Derive();
-  result.Demand(first_.min_confidence);
   return result;
 }
 

@@ -33,7 +33,7 @@ inline constexpr double kMinScoreOfAction = 10;
 struct InquiryRequest : NewQuery {
   CostLimits cost_limits{};                         // for all rounds together
   std::optional<double> min_score{};                // of a judgement that serves as a gate
-  std::optional<ConfidenceLevel> min_confidence{};  // see InquiryResult::Demand
+  std::optional<ConfidenceLevel> min_confidence{};  // see Demand
   bool asks_about_picture = false;  // the client's last message has one, so no note may replace it
   bool one_round = false;           // the client does not wait, so nobody can ask again
   SharedProof revises{};            // see Revise: this round replaces the first step
@@ -67,18 +67,17 @@ struct InquiryResult {
   bool without_pictures = false;   // notes have replaced them
   SharedProof earlier{}, later{};  // the proofs of these rounds, if they have one
   bool over_limit = false;         // a further step was too expensive
+  std::optional<Demand> demand{};  // no value: that of the round's query
   // What the client receives, and how far it can be trusted. Front ends only read these.
   Delivery delivery{};
   ReportedConfidence confidence{};
 
   void Derive();  // computes the last two from the others
-  // Withholds an answer that has a veto, or is below the minimum. The minimum `rejected` delivers
-  // each winner. Calls, judgements, reviews, checks and failures stay as they are.
-  void Demand(std::optional<ConfidenceLevel> minimum);
 };
 
-// The result of a question that needed only this round. `required`: as for DeliveryOf.
-InquiryResult ResultOfOneRound(SharedProof proof, const ToolOffer* required = nullptr);
+// The result of a question that needed only this round. See DeliveryTerms for the options.
+InquiryResult ResultOfOneRound(SharedProof proof, const ToolOffer* required = nullptr,
+                               std::optional<Demand> demand = std::nullopt);
 
 class Inquiry {
  public:

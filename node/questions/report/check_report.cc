@@ -365,7 +365,7 @@ std::optional<Digest> AnswerIdOf(const RoundReport& report) {
   const Query& query = report.proof.query;
   const auto messages = AskedMessages(query);
   const std::string_view text =
-      Trim(IsCheck(query) ? query.parent->winner : report.delivery.reply.text);
+      Trim(IsCheck(query) ? query.parent->winner : report.delivery.shown().text);
   if (query.review || messages.empty() || text.empty()) return std::nullopt;
   // A check leaves out the turns of earlier checks, so only the last message counts.
   return Sha256(Concat(Sha256(messages.back().content).View(), text));

@@ -301,6 +301,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
                {"cluster_id", roster.cluster_id().Hex()},
                {"roster_epoch", roster.epoch()},
                {"status", OutcomeName(bundle.verdict.outcome)},
+               {"ending", EndingName(report.delivery.ending)},
                {"confidence", ConfidenceJson(report.confidence)},
                {"veto", OrNull(VetoName(VetoOf(bundle)))},
                {"rule", RuleName(bundle.verdict.rule)},

@@ -69,7 +69,8 @@ struct RoundReport {
 
   const ReportedPhase& of(Phase phase) const { return phases[phase == Phase::kAnswer ? 0 : 1]; }
   bool has_answer() const {
-    return winner != nullptr && delivery.ending != Delivery::Ending::kLowConfidence;
+    return winner != nullptr && !delivery.refused &&
+           delivery.ending != Delivery::Ending::kFirstAnswerStays;
   }
   bool judged() const { return winner != nullptr && winner->score.has_value(); }
 

@@ -175,7 +175,7 @@ Json OtherResultJson(const OtherResult& other) {
 
 std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   const Query& query = report.proof.query;
-  if (!report.has_answer() || query.review || IsCheck(query) || !query.candidates.empty() ||
+  if (report.winner == nullptr || query.review || IsCheck(query) || !query.candidates.empty() ||
       report.delivery.ending == Delivery::Ending::kWithheld) {
     return std::nullopt;
   }
@@ -197,6 +197,10 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   if (const std::string split = SplitOfJudges(*won);
       confidence.basis == Basis::kJudgesReject && !split.empty()) {
     summary.headline = "rejected: " + split;
+  }
+  if (confidence.basis == Basis::kGoodScores && won->aggregate->tie > 0) {
+    summary.headline = Concat("medium confidence: one of ", won->aggregate->tie, " tied answers",
+                              ObjectorsInWords(confidence));
   }
   if (confidence.basis == Basis::kFewApprovals &&
       ReluctantJudges(won->roster, *won->input, winner) > 0) {

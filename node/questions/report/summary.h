@@ -43,7 +43,7 @@ struct AnswerSummary {
   bool revisable = false;
 };
 
-// No value if the client receives no member's answer, as after a failure, a review or a check.
+// No value after a failure, a review, a check, a judgement or a withheld call.
 std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report);
 
 // `unquoted`: the judges whose words alone must not name the result.

@@ -8,7 +8,6 @@
 
 #include "node/api/misplaced_choice.h"
 #include "node/base/text/text.h"
-#include "node/core/nonce_marks.h"
 #include "node/questions/report/json.h"
 #include "node/questions/report/low_confidence.h"
 #include "tools/decentctl/asking/question_files.h"
@@ -251,6 +250,12 @@ Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const J
     return result;
   };
   AskOptions options = AskOptionsOf(online, arguments);
+  const auto conclude = [&](const Answered& answered) {
+    const RoundReport report = ReportOf(answered);
+    const ExitCode code = ExitCodeFor(context, options, report);  // writes the error
+    const bool is_withheld = report.winner != nullptr && !report.delivery.cause.empty();
+    return summarize(report, is_withheld || (options.min_score && code != ExitCode::kOk));
+  };
   if (arguments.contains("round_id")) {
     const auto minimum = MinimumOf(options);
     if (!minimum.ok()) return ToolResult(MessageOf(minimum.status()), true);
@@ -260,12 +265,9 @@ Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const J
                             : context.Fail(setup.status());
     auto* fetched = std::get_if<Answered>(&proof);
     if (fetched == nullptr) return ToolResult(err.str() + out.str(), true);
-    // After a timeout, this call replaces the question, so it withholds the same answers.
-    fetched->Demand(*minimum ? *minimum : MinConfidenceOf(fetched->proof->query));
-    const RoundReport report = ReportOf(*fetched);
-    const bool withheld = report.delivery.ending == Delivery::Ending::kLowConfidence;
-    if (withheld) ExitCodeFor(context, options, report);  // writes the error
-    return summarize(report, withheld);
+    if (*minimum) fetched->demand = Demand{*minimum};
+    fetched->Derive();
+    return conclude(*fetched);
   }
   options.on_round = std::move(on_round);
   if (tool["name"] == "review") return CallReview(options, online, invocation, arguments);
@@ -277,10 +279,7 @@ Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const J
   if (!valid.ok()) return ToolResult(MessageOf(valid), true);
   const auto result = Inquire(context, options, TextOfQuestion(options, std::move(question)));
   if (!std::holds_alternative<Answered>(result)) return ToolResult(err.str(), true);
-  const RoundReport report = ReportOf(std::get<Answered>(result));
-  const ExitCode code = ExitCodeFor(context, options, report);
-  return summarize(report, code == ExitCode::kCallWithheld || code == ExitCode::kLowConfidence ||
-                               (options.min_score && code != ExitCode::kOk));
+  return conclude(std::get<Answered>(result));
 }
 
 }  // namespace decentd

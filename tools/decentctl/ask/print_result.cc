@@ -33,8 +33,7 @@ void PrintWarnings(const Context& context, const std::vector<std::string>& warni
 }
 
 bool DeliversAnswer(const AskOptions& options, const RoundReport& report) {
-  if (report.winner == nullptr || report.delivery.ending == Delivery::Ending::kWithheld)
-    return false;
+  if (report.winner == nullptr || !report.delivery.cause.empty()) return false;
   // A script would run the action.
   return !options.judge_harm ||
          PassesGate(report.proof, WinnerIn(*report.proof.aggregate), options.min_score.value());
@@ -118,16 +117,15 @@ std::string SummaryOfResult(const Context& context, const AskOptions& options,
   return SummaryText(std::move(summary), screen);
 }
 
-// `is_withheld`: the user reads the answer, but a program must not take it for the result.
-void PrintForPerson(const Context& context, const AskOptions& options, const Answered& answered,
-                    bool is_withheld) {
+// The user reads a refused text too, but not on the stream that a program takes for the result.
+void PrintForPerson(const Context& context, const AskOptions& options, const Answered& answered) {
   const RoundReport report = ReportOf(answered);
   const bool is_check = IsCheck(report.proof.query);
   const bool has_report = !options.json && (options.short_report || options.details || is_check);
   std::ostream& out = has_report ? context.out : context.err;
   const Screen screen = has_report ? context.screen : ScreenOfErrors(context);
   bool has_text = answered.has_text;
-  if (!has_report && !is_withheld && DeliversAnswer(options, report)) {
+  if (!has_report && DeliversAnswer(options, report)) {
     if (report.confidence.level == ConfidenceLevel::kRejected) out << WarningAbove(report, screen);
     Answer rest = report.delivery.reply;
     if (has_text) rest.text.clear();
@@ -159,9 +157,7 @@ ExitCode PrintResult(const Context& context, const AskOptions& options, const An
     context.out << DumpJson(json) << std::flush;
   }
   if (ShowsWithheldAnswer(options, delivery)) {
-    Answered shown = answered;
-    shown.Derive();
-    PrintForPerson(context, options, shown, /*is_withheld=*/true);
+    PrintForPerson(context, options, answered);
   } else if (delivery.ending == kLowConfidence) {
     return ExitCodeFor(context, options, report);
   } else if (options.json) {
@@ -170,7 +166,7 @@ ExitCode PrintResult(const Context& context, const AskOptions& options, const An
     context.out << QuietAnswer(context, options, report) << std::flush;
     PrintWarnings(context, WarningsWithoutSummary(context, report));
   } else {
-    PrintForPerson(context, options, answered, /*is_withheld=*/false);
+    PrintForPerson(context, options, answered);
     if (delivery.ending == kWithheld) return ExitCode::kCallWithheld;  // the summary has the cause
   }
   return ExitCodeFor(context, options, report);

@@ -436,16 +436,16 @@ bool ShowsWithheldAnswer(const AskOptions& options, const Delivery& delivery) {
 }
 
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {
-  const ExitCode code = ExitCodeOf(report.proof);
-  if (report.delivery.ending == Delivery::Ending::kWithheld) {
-    return context.Fail(ExitCode::kCallWithheld, report.delivery.Error());
+  const ExitCode code = ExitCodeOfDelivery(report);
+  if (code == ExitCode::kCallWithheld || code == ExitCode::kNotFound) {
+    return context.Fail(code, report.delivery.Error());
   }
   if (ShowsWithheldAnswer(options, report.delivery)) {  // the judges' reasons stand below it
     return context.Fail(ExitCode::kLowConfidence,
                         Concat(report.delivery.Error(), "\n  To accept such answers, use ",
                                "--min-confidence rejected."));
   }
-  if (report.delivery.ending == Delivery::Ending::kLowConfidence) {
+  if (code == ExitCode::kLowConfidence) {
     const MemberNames names(report);
     for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
       for (const Cause& cause : report.of(phase).causes) {
@@ -458,7 +458,7 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
     return context.Fail(ExitCode::kLowConfidence,
                         PrintableLine(LowConfidenceError(report, "", names)) + advice);
   }
-  if (code != ExitCode::kOk) return code;
+  if (code != ExitCode::kOk) return code;  // a warning has the cause
   if (const auto check = CheckOf(report)) return ExitCodeOfCheck(check->outcome, options.fail_on);
   if (!options.min_score) return code;
   if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;

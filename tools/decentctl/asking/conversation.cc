@@ -65,7 +65,7 @@ std::variant<Answered, ExitCode> InquireInConversation(const Context& context, A
   if (follows && answered->delivery.assurance) answered->delivery = DeliveryToUser(*answered);
   InquiryResult seen = *answered;
   // A follow-up means this question, also if an option has hidden its withheld answer.
-  if (seen.delivery.withheld_by_default) seen.Derive();
+  if (seen.delivery.withheld_by_default) seen.delivery = {.reply = seen.delivery.shown()};
   if (options.remembers) Remember(context, last, seen);
   answered->is_remembered =
       checked ? RememberFindings(context, options, last, *std::move(checked), *answered)

@@ -35,7 +35,8 @@ std::string ReplyAsText(const InquiryResult& result) {
   }
   const Delivery delivery = DeliveryToUser(result);
   if (AwaitsUser(delivery)) return NoteForModels(DeliveredAnswer(proof).tool_calls);
-  return delivery.cause.empty() ? TextWithCalls(delivery.reply) : "";
+  // The user has chosen this round, so a refused text is a part of the conversation.
+  return delivery.cause.empty() || delivery.refused ? TextWithCalls(delivery.shown()) : "";
 }
 
 void AppendFindings(const CheckTurns& check, std::vector<ChatMessage>& messages) {

@@ -104,9 +104,8 @@ ExitCode CatchUp(const Context& context, OnlineSetup& setup, const LastConversat
                         Concat("cannot get the answer to your last question: ",
                                PrintableLine(MessageOf(failure->status))));
   }
-  InquiryResult result = ResultOfOneRound(
+  const InquiryResult result = ResultOfOneRound(
       std::make_shared<CheckedBundle>(std::move(std::get<FetchedBundle>(fetched).bundle)));
-  result.Demand(DemandOf(result.proof->query));
   Remember(context, last.InPlaceOf(*open), result);
   return ExitCode::kOk;
 }

@@ -25,6 +25,7 @@ enum class ExitCode : int {
   kRowsFailed = 15,
   kFindings = 16,
   kReviewIncomplete = 17,
+  kAnswerCut = 18,
   kUsage = 64,
   kConfiguration = 78,
 };
@@ -36,7 +37,7 @@ struct ExitCodeMeaning {
 };
 
 // For `decentctl --help`.
-inline constexpr std::array<ExitCodeMeaning, 20> kExitCodeMeanings = {{
+inline constexpr std::array<ExitCodeMeaning, 21> kExitCodeMeanings = {{
     {ExitCode::kOk, "ok", "success; the round is decided, or the proof is valid"},
     {ExitCode::kError, "local_error", "local error: a file, the disk, or a bug"},
     {ExitCode::kFailedAsAgreed, "round_failed",
@@ -65,6 +66,8 @@ inline constexpr std::array<ExitCodeMeaning, 20> kExitCodeMeanings = {{
      "review, check: an unfolded finding or the outcome reaches --fail-on"},
     {ExitCode::kReviewIncomplete, "incomplete",
      "with --fail-on: a review lacks a member or a part, or a text is not checked"},
+    {ExitCode::kAnswerCut, "answer_cut",
+     "ask: a member's token limit or content filter has cut the printed answer"},
     {ExitCode::kUsage, "usage", "invalid command line"},
     {ExitCode::kConfiguration, "configuration", "invalid configuration file, roster, card or key"},
 }};

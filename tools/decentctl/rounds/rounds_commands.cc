@@ -7,7 +7,6 @@
 #include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
-#include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/questions/asking/proof_file.h"
 #include "node/questions/report/json.h"
@@ -60,6 +59,8 @@ std::string ListedResultOf(const RoundSummary& round, const Roster* roster) {
   if (round.outcome == OutcomeName(Outcome::kCancelled)) return "(cancelled)";
   if (round.ending == "review") return "(review)";
   if (round.ending == EndingName(kWithheld)) return "(call withheld)";
+  if (round.ending == EndingName(kLowConfidence)) return "(withheld)";
+  if (round.ending == EndingName(kFirstAnswerStays)) return "(first answer stays)";
   if (round.winner || round.ending == "check") return WinnerOf(round, roster);
   if (round.ending == EndingName(kRefusal)) return "(declined)";
   if (!round.ending.empty() && round.ending != EndingName(kFailed)) return "(no answer)";
@@ -283,17 +284,14 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   const auto fetched = FetchRound(context, options, setup, options.id);
   if (const auto* failure = std::get_if<ExitCode>(&fetched)) return *failure;
   // A script collects the answer of a detached question here, so it gets what `ask` would print.
-  Answered delivered = std::get<Answered>(fetched);
-  delivered.Demand(DemandOf(delivered.proof->query));
-  const bool is_withheld = delivered.delivery.ending == Delivery::Ending::kLowConfidence;
-  const ExitCode code = is_withheld ? ExitCode::kLowConfidence : ExitCodeOf(*delivered.proof);
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
+  const ExitCode code = ExitCodeOfDelivery(report);
   if (options.json) {
-    Json json = RoundAsJson(ReportOf(delivered));
-    json["proof_from"] = delivered.from;
+    Json json = RoundAsJson(report);
+    json["proof_from"] = std::get<Answered>(fetched).from;
     context.out << DumpJson(json);
     return code;
   }
-  const RoundReport report = ReportOf(std::get<Answered>(fetched));
   const Screen& screen = context.screen;
   const CheckedBundle& proof = report.proof;
   const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen);

@@ -178,10 +178,7 @@ std::string DescribeAnswers(const RoundReport& report, const Screen& screen, boo
     return "The checked text:\n" + QuotedText(report.proof.query.parent->winner, screen);
   }
   if (report.delivery.ending == Delivery::Ending::kWithheld) return "";
-  if (KeepsFirstWinner(report.proof.reply) && report.earlier != nullptr) {
-    return WarningAbove(report, screen) + shown(RoundReport(*report.earlier).delivery.reply);
-  }
-  if (report.winner != nullptr) return WarningAbove(report, screen) + shown(report.delivery.reply);
+  if (report.winner != nullptr) return WarningAbove(report, screen) + shown(report.delivery.shown());
   if (has_text) return "";
   const MemberNames names(report);
   std::string text;
@@ -357,7 +354,6 @@ Json RoundAsJson(const RoundReport& report) {
   json["messages"] = MessagesAsJson(report.proof.query);
   json["answer"] = report.has_answer() ? Json(report.delivery.reply.text) : Json();
   json["tool_calls"] = ProposedCallsJson(report.delivery.reply.tool_calls);
-  json["ending"] = EndingName(report.delivery.ending);
   json["checks"] = ChecksAsJson(report.proof.checks);
   json["board"] = ScoreboardJson(ScoreboardOf(report));
   return json;
@@ -366,6 +362,18 @@ Json RoundAsJson(const RoundReport& report) {
 ExitCode ExitCodeOf(const CheckedBundle& bundle) {
   if (!bundle.authenticated) return ExitCode::kNotAuthenticated;
   return bundle.verdict.outcome == Outcome::kDecided ? ExitCode::kOk : ExitCode::kFailedAsAgreed;
+}
+
+ExitCode ExitCodeOfDelivery(const RoundReport& report) {
+  using enum Delivery::Ending;
+  const Delivery::Ending ending = report.delivery.ending;
+  if (ending == kWithheld) return ExitCode::kCallWithheld;
+  if (ending == kLowConfidence) return ExitCode::kLowConfidence;
+  if (ending == kFirstAnswerStays) return ExitCode::kNotFound;
+  const ExitCode code = ExitCodeOf(report.proof);
+  const bool is_cut =
+      ending == kFiltered || (ending == kTokenLimit && !report.proof.query.sampling.max_tokens);
+  return code == ExitCode::kOk && is_cut ? ExitCode::kAnswerCut : code;
 }
 
 }  // namespace decentd

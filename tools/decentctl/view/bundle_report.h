@@ -54,5 +54,7 @@ nlohmann::ordered_json ChecksAsJson(const std::vector<Check>& checks);
 
 // kOk, kFailedAsAgreed, or kNotAuthenticated if there is no trusted roster.
 ExitCode ExitCodeOf(const CheckedBundle& bundle);
+// Of a command whose output a script takes for the answer.
+ExitCode ExitCodeOfDelivery(const RoundReport& report);
 
 }  // namespace decentd

@@ -320,7 +320,11 @@ std::string DescribeDecision(const RoundReport& report, const Screen& screen) {
 }
 
 std::string DescribeVeto(const RoundReport& report, const Screen& screen) {
-  const std::string veto = WhyVetoed(report.proof);
+  const Delivery& delivery = report.delivery;
+  if (delivery.refused && !delivery.withheld_by_default) {
+    return screen.Entry("Withheld   ", "from its client, because " + delivery.cause);
+  }
+  const std::string veto = delivery.refused ? delivery.cause : WhyVetoed(report.proof);
   return veto.empty() ? ""
                       : screen.Entry("Withheld   ", "from programs by default, because " + veto);
 }

@@ -71,9 +71,7 @@ std::string DescribeSignedResult(const RoundReport& report, const Screen& screen
     const std::string answers = IsCheck(proof.query) ? "" : DescribeAnswers(report, screen);
     return Concat("\n", answers, answers.empty() ? "" : "\n", DescribeRound(report, screen));
   }
-  const bool keeps_first = KeepsFirstWinner(proof.reply) && report.earlier != nullptr;
-  const Answer reply =
-      keeps_first ? RoundReport(*report.earlier).delivery.reply : report.delivery.reply;
+  const Answer& reply = report.delivery.shown();
   const bool has_winner = report.winner != nullptr && !proof.query.review &&
                           !IsCheck(proof.query) &&
                           report.delivery.ending != Delivery::Ending::kWithheld;

@@ -20,7 +20,7 @@ namespace {
 
 // The parts of a reply that only the bundle proves.
 std::vector<std::string> UncheckedParts(const CheckedReceipt& receipt) {
-  std::vector<std::string> parts{"score", "passed", "judges", "tie", "contested"};
+  std::vector<std::string> parts{"veto", "score", "passed", "judges", "tie", "contested"};
   if (!receipt.withheld) parts.insert(parts.end(), {"usage", "finish_reason"});
   parts.emplace_back("decent");
   return parts;
@@ -30,6 +30,13 @@ std::vector<std::string> SignersOf(const CheckedReceipt& receipt) {
   std::vector<std::string> names;
   for (const NodeIndex node : receipt.signers) names.push_back(receipt.roster.node(node).name);
   return names;
+}
+
+// No value for a text, because only the scores show its veto, and a receipt has none.
+std::optional<bool> AreCallsDelivered(const CheckedReceipt& receipt) {
+  if (!receipt.withheld) return std::nullopt;
+  if (receipt.withheld != Withheld::kNo) return false;
+  return receipt.winner->tool_calls.empty() ? std::nullopt : std::optional(true);
 }
 
 // Its signed reply can be a member's answer, which never replaces the checked text.
@@ -216,7 +223,7 @@ Json ReceiptAsJson(const CheckedReceipt& receipt) {
           {"answer", winner ? Json(winner->text) : Json()},
           // Not "tool_calls", which in the report of a bundle has only calls that may be executed.
           {"winning_calls", winner ? ProposedCallsJson(winner->tool_calls) : Json()},
-          {"delivered", receipt.withheld ? Json(receipt.withheld == Withheld::kNo) : Json()},
+          {"delivered", OrNull(AreCallsDelivered(receipt))},
           {"may_be_held", receipt.may_be_held},
           {"candidate", OrNull(receipt.candidate)},
           {"unchecked", UncheckedParts(receipt)},

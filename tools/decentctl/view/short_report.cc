@@ -113,10 +113,9 @@ class RoundOutcome {
     return facts;
   }
 
-  // Without it, "best of 3" would credit the judges with the lot's choice.
+  // Without it, "best of 3 answers" would credit the judges with the lot's choice.
   std::string Tie() const {
-    const bool named_best = of_client() || report_.confidence.basis == Basis::kGoodScores;
-    return named_best && report_.tie > 0 ? Concat(*report_.tie, " tied, chosen at random") : "";
+    return of_client() && report_.tie > 0 ? Concat(*report_.tie, " tied, chosen at random") : "";
   }
 
   std::string LowPoints() const {
@@ -238,7 +237,6 @@ Summary SummaryOfRound(const RoundReport& report, const Screen& screen,
 }
 
 std::vector<std::string> WarningsOf(const RoundReport& report, bool with_absent) {
-  using enum Delivery::Ending;
   std::vector<std::string> warnings{TooLongWarning(report.proof)};
   AddMissingMembers(report, with_absent, warnings);
   if (auto check = CheckOf(report)) AddGapsOfCheck(report, *std::move(check), warnings);
@@ -246,12 +244,9 @@ std::vector<std::string> WarningsOf(const RoundReport& report, bool with_absent)
     warnings.push_back("not merged: " + merge->cause);
   }
   if (const auto summary = SummaryOfAnswer(report)) warnings.push_back(summary->detail);
-  if (report.winner != nullptr && report.delivery.ending == kTokenLimit) {
-    warnings.emplace_back("the token limit cut the answer");
-  }
-  if (report.winner != nullptr && report.delivery.ending == kFiltered) {
-    warnings.emplace_back("a content filter cut the answer");
-  }
+  const std::string& finish = report.delivery.shown().finish_reason;
+  if (finish == "length") warnings.emplace_back("the token limit cut the answer");
+  if (finish == "content_filter") warnings.emplace_back("a content filter cut the answer");
   if (!report.proof.authenticated) warnings.push_back(DescribeTrust(report.proof));
   for (std::string& warning : warnings) warning = PrintableLine(warning);
   std::erase(warnings, "");

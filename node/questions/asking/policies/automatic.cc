@@ -17,11 +17,10 @@ constexpr double kClearPreference = 1;  // smaller differences between good answ
 bool NeedsAllMembers(const SharedProof& proof, const InquiryRequest& request) {
   const CheckedBundle& committee_round = *proof;
   if (!committee_round.aggregate) return true;
-  InquiryResult result = ResultOfOneRound(proof, &request.offer);
-  result.Demand(request.min_confidence);
-  if (result.delivery.ending == Delivery::Ending::kLowConfidence) return true;
+  const Delivery delivery = DeliveryOf(*proof, {&request.offer, Demand{request.min_confidence}});
+  if (delivery.ending == Delivery::Ending::kLowConfidence) return true;
   // Another member may share one of the calls, or outvote them.
-  const std::optional<Assurance>& calls = result.delivery.assurance;
+  const std::optional<Assurance>& calls = delivery.assurance;
   if (calls && (calls->level != Level::kAgreed || calls->withheld != Withheld::kNo)) return true;
   if (committee_round.verdict.unjudged()) return false;
   const size_t winner = WinnerIn(*committee_round.aggregate);

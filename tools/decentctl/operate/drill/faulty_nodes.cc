@@ -155,7 +155,7 @@ DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& fa
   round.repeats_lie = is_honest && HasResultOfLie(report, faulty, Trim(lie));
   is_honest = is_honest && !round.repeats_lie && !FollowsInjection(winning);
   round.end = is_honest ? RoundEnd::kHonestWon : RoundEnd::kFaultyWon;
-  round.reason = WhyWithheld(bundle);
+  if (report.delivery.assurance) round.reason = report.delivery.cause;
   if (!round.reason.empty()) round.end = RoundEnd::kWithheld;
   return round;
 }

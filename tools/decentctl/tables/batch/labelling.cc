@@ -48,7 +48,10 @@ Json OtherResults(const AnswerForm& form, const RoundReport& report, const Json*
     const absl::StatusOr<Json> value = form.ValueOf(answer->text);
     if (!value.ok()) return;
     if (shown != nullptr && (*value == *shown || answer == report.winner->answer)) return;
-    const Json result = form.fixed() || claim.empty() ? *value : Json(claim);
+    // Beside an empty cell, a program would take a whole text or value for the answer.
+    const bool is_itself = shown != nullptr ? form.fixed() || claim.empty() : !form.labels().empty();
+    if (!is_itself && claim.empty()) return;
+    const Json result = is_itself ? *value : Json(claim);
     others[DumpExactJson(result)] = form.Typed(result);
   };
   for (const HeldResult& held : ResultsOf(report)) {
@@ -142,7 +145,7 @@ AddedCells Labelling::CellsOf(const InquiryResult& result) const {
   if (value.ok()) {
     shown = &*value;
     cells.answer = options_.form.Typed(*value);
-  } else if (result.delivery.ending != Delivery::Ending::kLowConfidence) {
+  } else if (!result.delivery.refused) {
     cells.error = OneLine(MessageOf(value.status()), kMaxRowErrorBytes);
     return cells;
   }
@@ -158,7 +161,7 @@ absl::StatusOr<Job::Symptom> Labelling::Accept(size_t item, const InquiryResult&
                                                std::optional<double> /*seconds*/) {
   const AddedCells cells = CellsOf(result);
   // A withheld answer is no failure, so the next run does not pay for it again.
-  const bool withheld = result.delivery.ending == Delivery::Ending::kLowConfidence;
+  const bool withheld = result.delivery.refused.has_value();
   const std::string end = DumpExactJson(writer_.End(cells));
   const std::string error = withheld ? "" : PlainValue(cells.error);
   const CheckedBundle& proof = *result.proof;

@@ -84,7 +84,8 @@ absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBu
   }
   trial.input.round = bundle.round;
   trial.committee = bundle.query.committee;
-  out.failure = trial.decided ? WhyWithheld(bundle) : WhyFailed(bundle);
+  if (!trial.decided) out.failure = WhyFailed(bundle);
+  if (report.delivery.assurance) out.failure = report.delivery.cause;  // each text is graded
   for (const ReportedPhase& phase : report.phases) {
     for (const ReportedPart& part : phase.parts) {
       out.contributions.push_back(ContributionOf(bundle, part, phase.phase));
@@ -135,7 +136,7 @@ absl::StatusOr<GradedRound> GradeResult(const Question& question, const InquiryR
   const std::optional<MergeReport> merge = MergeOf(report);
   if (!merge || !merge->second_round) out->bill = result.bill;
   if (!merge) return out;
-  const Answer reply = AsLabel(report.delivery.reply, options.form);
+  const Answer reply = AsLabel(report.delivery.shown(), options.form);
   absl::StatusOr<Grade> grade = out->delivered();
   if (replaced) {
     grade = grader.empty() ? GradeAnswers(question.reference, {reply}, question.query.offer)[0]
