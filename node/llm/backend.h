@@ -90,6 +90,7 @@ struct Completion {
   // Natural logarithms of the probabilities of the tokens of `likelihood_of`, then of its end.
   std::vector<double> log_probabilities{};
   std::vector<ToolCall> tool_calls{};
+  Clock::duration queued{};  // its wait for other calls of this node
 };
 
 // The meaning of a failure for the next request. Backends have already retried temporary failures.

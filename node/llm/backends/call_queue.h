@@ -67,6 +67,7 @@ class CallQueue {
     // The result if the deadline passes. Without it, the call has never run.
     std::optional<CallFailure> at_deadline{};
     bool started = false;
+    Clock::duration queued{};  // until its first start
     std::optional<Usage> spent{};  // if set, the usage of the result, however the call ends
     bool limits_retries = false;   // see Backend::LimitRetries
     // The backend sets both while a request is open. Without `heard`, a call keeps its place.
@@ -181,6 +182,7 @@ class CallQueue {
     }
     if (next == waiting_.end()) return nullptr;
     if (!DequeueUnlessHeld(*next, now)) return StartNext();
+    if (!next->started) next->queued = now - next->submitted;
     next->started = true;
     next->awaits_money = false;
     latest_start_[next->call.sponsor] = ++starts_;
@@ -212,6 +214,7 @@ class CallQueue {
     const auto found = Position(call);
     const CallDone done = std::move(found->done);
     if (call.spent) std::visit([&](auto& ended) { ended.usage = *call.spent; }, result);
+    if (auto* completion = std::get_if<Completion>(&result)) completion->queued = call.queued;
     // The usual time follows a slow reply immediately, and fast ones gradually.
     if (call.heard && std::holds_alternative<Completion>(result)) {
       usual_ = std::max(Clock::now() - call.sent, usual_.value_or(Clock::duration()) * 9 / 10);

@@ -61,7 +61,7 @@ struct Judging {
   const size_t answers;
   const size_t bytes;  // of the first answer
   const bool is_long;  // its conversation
-  const Clock::time_point start;
+  const std::shared_ptr<Clock::time_point> start;  // moves on by each call's time in the queue
   RoundUsage round_usage{};  // of prepared judgements
   CallId call = 0;
   bool cancelled = false, limits_retries = false;
@@ -69,6 +69,11 @@ struct Judging {
   std::optional<Findings> result{};
   std::vector<std::function<void(const Findings&)>> waiters{};
 };
+
+Clock::duration TimeInQueue(const CallResult& result) {
+  const auto* completion = std::get_if<Completion>(&result);
+  return completion != nullptr ? completion->queued : Clock::duration();
+}
 
 struct PreparedRound {
   std::map<Digest, std::shared_ptr<Judging>> by_text;
@@ -122,9 +127,10 @@ class ComposedModels final : public Models {
                           std::lock_guard lock(mutex_);
                           EraseOne(answers_, round, id);
                         }
+                        const Clock::duration queued = TimeInQueue(result);
                         auto finished = FinishAnswer(std::move(result));
                         if (auto* answer = std::get_if<decentd::Answer>(&finished)) {
-                          answer->usage.elapsed_ms = MillisecondsSince(start);
+                          answer->usage.elapsed_ms = MillisecondsSince(start + queued);
                           if (reviewed) finished = ReadFindings(*reviewed, std::move(*answer));
                         }
                         errors_.OnEnd(Phase::kAnswer, std::get_if<Abstain>(&finished), local);
@@ -157,11 +163,11 @@ class ComposedModels final : public Models {
     }
     const size_t count = request.answers.size();
     std::vector<std::shared_ptr<Judging>> judgings;
-    Clock::time_point start = Clock::now();
+    std::shared_ptr<const Clock::time_point> start;
     for (CandidateAnswer& answer : std::exchange(request.answers, {})) {
       request.answers = {std::move(answer)};
       judgings.push_back(Prepared(request));
-      start = std::min(start, judgings.back()->start);
+      if (!start || *judgings.back()->start < *start) start = judgings.back()->start;
     }
     auto whole = std::make_shared<JudgementParts>(
         count, [this, usage = judgings[0]->round_usage,
@@ -264,10 +270,11 @@ class ComposedModels final : public Models {
     JudgeRequest findings = FindingsAsAnswers(request);
     const size_t count = findings.answers.size();
     const bool local = request.schedule.local;
-    auto finish = Finisher(std::bind_front(FillReviewSheet, std::move(request)), Clock::now(),
+    const auto judging = count == 0 ? nullptr : NewJudging(std::move(findings));
+    auto finish = Finisher(std::bind_front(FillReviewSheet, std::move(request)),
+                           judging ? judging->start : std::make_shared<Clock::time_point>(Clock::now()),
                            local, std::move(done));
     if (count == 0) return callbacks_.Post([finish] { finish({{}, "", Unbilled()}); });
-    const auto judging = NewJudging(std::move(findings));
     judging->waiters.push_back(std::move(finish));
     Start(judging);
   }
@@ -277,13 +284,13 @@ class ComposedModels final : public Models {
   }
 
   std::function<void(const Findings&)> Finisher(std::function<JudgeResult(const Findings&)> fill,
-                                                Clock::time_point start, bool local,
-                                                JudgeDone done) {
-    return [this, fill = std::move(fill), start, local,
+                                                std::shared_ptr<const Clock::time_point> start,
+                                                bool local, JudgeDone done) {
+    return [this, fill = std::move(fill), start = std::move(start), local,
             done = std::move(done)](const Findings& findings) {
       JudgeResult result = fill(findings);
       if (auto* judgement = std::get_if<Judgement>(&result)) {
-        judgement->usage.elapsed_ms = MillisecondsSince(start);
+        judgement->usage.elapsed_ms = MillisecondsSince(*start);
       }
       errors_.OnEnd(Phase::kSheet, std::get_if<Abstain>(&result), local);
       done(std::move(result));
@@ -316,7 +323,8 @@ class ComposedModels final : public Models {
                                            deadline, &memory_);
     }
     std::shared_ptr<Judging> judging(
-        new Judging{round, std::move(run), answers, bytes, is_long, start});
+        new Judging{round, std::move(run), answers, bytes, is_long,
+                    std::make_shared<Clock::time_point>(start)});
     judging->schedule = schedule;
     return judging;
   }
@@ -333,6 +341,10 @@ class ComposedModels final : public Models {
     call.on_retry = ErrorRecorder(Phase::kSheet, call.local);
     judge_->Complete(judging->call, std::move(call), [this, judging](CallResult result) {
       if (std::holds_alternative<Completion>(result)) errors_.OnSuccess(Phase::kSheet);
+      {
+        std::lock_guard lock(mutex_);
+        *judging->start += TimeInQueue(result);
+      }
       Continue(judging, judging->run->Next(std::move(result)));
     });
     if (judging->limits_retries) judge_->LimitRetries(judging->call);
