@@ -144,6 +144,20 @@ groups:
           summary: "{{ $labels.instance }}: the {{ $labels.model }} model has not replied in time for {{ $value }} rounds"
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdmodelsilent
 
+      - alert: DecentdMemberOutvoted
+        expr: decentd_member_outvoted_rounds and decentd_member_named == 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.node }} was outvoted in {{ $value }} of its last compared rounds"
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdmemberoutvoted
+
+      - alert: DecentdAnswersWithheld
+        expr: decentd_answers_mostly_withheld == 1
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: the council has withheld most of its last answers"
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdanswerswithheld
+
       - alert: DecentdOverBudget
         expr: decentd_spending_today_refusals > 0
         labels: {severity: ticket}

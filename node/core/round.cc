@@ -241,7 +241,7 @@ void Round::Heard(NodeIndex author, Effects& out) {
 
 void Round::Advance(Effects& out) {
   if (answers_.ended() && !answers_done_) EndAnswers(out);
-  if (sheets_.ended() && !verdict_) SayDecision(Conclude(roster_, *query_, Sets()).verdict, out);
+  if (sheets_.ended() && !verdict_) SayDecision(Conclude(roster_, *query_, Sets()), out);
   if (cancellation_) CancelOwnSlot(out);
   CountDecisions(out);
 }
@@ -255,9 +255,11 @@ void Round::EndAnswers(Effects& out) {
       usable_answers_.push_back(author);
     }
   }
-  const Verdict verdict = Conclude(roster_, *query_, Sets()).verdict;
-  if (verdict.outcome != Outcome::kTooFewSheets) return SayDecision(verdict, out);
-  if (sheets_.panel().Empty()) return SayDecision(verdict, out);  // a lone worker has called a tool
+  Conclusion conclusion = Conclude(roster_, *query_, Sets());
+  // The panel is empty if a lone worker has called a tool.
+  if (conclusion.verdict.outcome != Outcome::kTooFewSheets || sheets_.panel().Empty()) {
+    return SayDecision(std::move(conclusion), out);
+  }
   sheets_.Enter([this](const Propose& propose) { return ValidSheet(propose); }, out);
   out.start_sheet = roster_.panel(Phase::kSheet).Has(self_);
 }
@@ -301,8 +303,9 @@ AggregateInput Round::MakeInput() const {
   return input;
 }
 
-void Round::SayDecision(Verdict verdict, Effects& out) {
-  verdict_ = std::move(verdict);
+void Round::SayDecision(Conclusion conclusion, Effects& out) {
+  conclusion_ = std::move(conclusion);
+  verdict_ = conclusion_.verdict;
   out.stop_models = true;
   if (decision_said_) return;
   decision_said_ = true;

@@ -75,6 +75,8 @@ class Round {
   const Answer& AnswerOf(NodeIndex author) const;
   // The verdict that this node computed. Empty until both phases have ended.
   const std::optional<Verdict>& verdict() const { return verdict_; }
+  // The ranking behind this verdict. REQUIRES: verdict() has a value.
+  const Conclusion& conclusion() const { return conclusion_; }
   // The verdict of f+1 equal Decisions, which is final.
   const std::optional<Verdict>& outcome() const { return outcome_; }
   // The Decisions with the same verdict as the outcome.
@@ -108,7 +110,7 @@ class Round {
   void Heard(NodeIndex author, Effects& out);
   void Advance(Effects& out);
   void EndAnswers(Effects& out);
-  void SayDecision(Verdict verdict, Effects& out);
+  void SayDecision(Conclusion conclusion, Effects& out);
   void CountDecisions(Effects& out);
   bool ValidSheet(const Propose& propose) const;
   AgreedSets Sets() const;  // without sheets until their phase has ended
@@ -141,6 +143,7 @@ class Round {
   std::vector<NodeIndex> usable_answers_;
   Digest answers_digest_;
   std::optional<Verdict> verdict_;
+  Conclusion conclusion_;
   std::optional<Verdict> outcome_;
   bool finished_ = false;
 };

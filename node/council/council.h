@@ -96,6 +96,20 @@ struct RosterStatus {
   uint64_t rounds_open = 0;
 };
 
+// How a member's present model has fared in its last compared rounds (SPEC.md, section 8).
+// Invariant: outvoted <= compared.
+struct RecentComparisons {
+  int compared = 0, outvoted = 0;
+  bool named = false;          // it was outvoted so often that an operator should look
+  std::string latest_round{};  // the id of the last one in which it was outvoted, or empty
+};
+
+// The council's last answers, whoever has asked. Invariant: withheld <= answers.
+struct RecentAnswers {
+  int answers = 0, withheld = 0;
+  bool mostly_withheld = false;
+};
+
 // How fast a member of the roster delivers its answers and score sheets, since this node started.
 struct MemberPace {
   std::string name;
@@ -112,6 +126,7 @@ struct MemberPace {
   std::string budget_notice{};  // how a daily limit has cut, delayed or refused its latest call
   // Of the two errors. A member of an earlier release reports only kOther.
   AbstainCause answer_cause = AbstainCause::kOther, judge_cause = AbstainCause::kOther;
+  RecentComparisons recent{};  // from the stored rounds
 };
 
 // How messages travel between this node and another reachable member.
@@ -158,6 +173,7 @@ struct NodeStatus {
   uint64_t consecutive_failures = 0;
   // The latest rounds that have continued without a reply of this node's models.
   uint64_t consecutive_missed_answers = 0, consecutive_missed_sheets = 0;
+  RecentAnswers recent{};  // from the stored rounds
 };
 
 struct StoredEvidence {

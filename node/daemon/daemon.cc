@@ -129,6 +129,8 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                   },
               .warn = [logger](const std::string& text) { logger->warn("http: {}", text); },
               .members_table = [&record](int64_t since_unix_ms) { return record.Read(since_unix_ms); },
+              .add_recent =
+                  [&record, &seats](NodeStatus& status) { record.AddRecent(status, seats.present()); },
               .find_rounds =
                   [&seats, &store, &record](const RoundFilter& filter) {
                     auto found = SearchRounds(seats, store, filter);
@@ -285,12 +287,17 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   const std::jthread keeper_thread = keeper.Start(seats);
   std::jthread archives_thread = archives.Start(std::bind_front(&Seats::SendArchiveNotice, &seats));
 
-  metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   metrics.Watch(spending);
   metrics.WatchProposals([&changes] { return changes.waiting_proposals(); });
   // Started last, so that the node is ready when clients can connect.
   Keyspace budgets(**store, std::string(keys::kBudget));
   members::Record record(**store, [logger](const std::string& text) { logger->warn("{}", text); });
+  const auto status_with_recent = [&seats, &record] {
+    NodeStatus status = seats.Status();
+    record.AddRecent(status, seats.present());
+    return status;
+  };
+  metrics.Watch(status_with_recent, [&seats] { return seats.Peers(); });
   Keyspace owners(**store, std::string(keys::kOwner));
   Reloader reloader(options.config_file, {config, options.settings}, logger);
   const auto waiting = std::make_shared<WaitingClients>();

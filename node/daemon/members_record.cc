@@ -50,14 +50,27 @@ absl::Status AddTallies(const Store& store, Table& table, TallyClock::duration& 
         if (!*exists) continue;
         tally = DecodeTally(entry.tally);
       }
-      tally ? table.AddRound(round_cache::TimeAt(entry.position), *tally) : table.AddUncounted();
+      if (!tally) {
+        table.AddUncounted();
+        continue;
+      }
+      table.AddRound(round_cache::TimeAt(entry.position), round_cache::RoundAt(entry.position), *tally);
     }
     if (page->last) return NoteDeleted(store, table);
     from = page->next;
   }
 }
 
-absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, const std::stop_token& stop) {
+// False if the entry has no tally of this version.
+bool AddToRecent(const round_cache::Entry& entry, RecentRounds& recent) {
+  const std::optional<Tally> tally = DecodeTally(entry.tally);
+  if (!tally) return false;
+  recent.Add(round_cache::TimeAt(entry.position), round_cache::RoundAt(entry.position), *tally);
+  return true;
+}
+
+absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, RecentRounds& recent,
+                                  const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     auto page = round_cache::ReadPage(store, cursor);
     if (!page.ok()) return page.status();
@@ -67,10 +80,11 @@ absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, const std::
     }
     for (round_cache::Entry& entry : page->rounds) {
       if (stop.stop_requested()) return absl::OkStatus();
-      if (entry.indexed() && DecodeTally(entry.tally)) continue;
+      if (entry.indexed() && AddToRecent(entry, recent)) continue;
       const absl::StatusOr<bool> exists = round_cache::Derive(store, entry);
       if (!exists.ok()) return exists.status();
       if (!*exists) continue;
+      AddToRecent(entry, recent);
       writes.Put(Concat(keys::kTally, entry.position), entry.tally);
       writes.Put(Concat(keys::kOrigin, entry.position), entry.origin);
       writes.Put(Concat(keys::kWords, entry.position), std::move(entry.words));
@@ -89,10 +103,11 @@ absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, const std::
 }  // namespace
 
 absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
-                                std::chrono::milliseconds patience, int64_t since_unix_ms) {
+                                std::chrono::milliseconds patience, int64_t since_unix_ms,
+                                RecentRounds known) {
   const auto keyspaces = seat_table::KeyspacesWithTwins(store);
   if (!keyspaces.ok()) return keyspaces.status();
-  Table table(now_unix_ms, since_unix_ms);
+  Table table(now_unix_ms, since_unix_ms, std::move(known));
   TallyClock::duration left = patience;
   for (const std::string& prefix : *keyspaces) {
     const absl::Status status = AddTallies(Keyspace(store, prefix), table, left);
@@ -106,7 +121,7 @@ absl::Status StoreTallies(Store& store, Cursors& cursors, const std::stop_token&
   if (!keyspaces.ok()) return keyspaces.status();
   for (const std::string& prefix : *keyspaces) {
     Keyspace keyspace(store, prefix);
-    absl::Status status = StoreTalliesOfRoster(keyspace, cursors[prefix], stop);
+    absl::Status status = StoreTalliesOfRoster(keyspace, cursors.positions[prefix], cursors.recent, stop);
     if (!status.ok()) return status;
   }
   return absl::OkStatus();
@@ -118,9 +133,20 @@ Record::Record(Store& store, std::function<void(const std::string&)> warn)
       thread_([this](const std::stop_token& stop) { Run(stop); }) {}
 
 absl::StatusOr<Table> Record::Read(int64_t since_unix_ms) {
-  auto table = ReadTable(store_, absl::ToUnixMillis(absl::Now()), kReaderPatience, since_unix_ms);
+  RecentRounds known;
+  {
+    const std::lock_guard lock(mutex_);
+    known = recent_;
+  }
+  auto table = ReadTable(store_, absl::ToUnixMillis(absl::Now()), kReaderPatience, since_unix_ms,
+                         std::move(known));
   if (table.ok() && table->uncounted() > 0) CatchUp();
   return table;
+}
+
+void Record::AddRecent(NodeStatus& status, const Roster& present) {
+  const std::lock_guard lock(mutex_);
+  recent_.AddTo(status, present, absl::ToUnixMillis(absl::Now()));
 }
 
 void Record::CatchUp() {
@@ -139,9 +165,10 @@ void Record::Run(const std::stop_token& stop) {
     }
     failing = !status.ok();
     std::unique_lock lock(mutex_);
+    if (!failing) recent_ = cursors.recent;
     changed_.wait_for(lock, stop, kStoreNewEvery, [&] { return behind_ && !failing; });
     if (std::exchange(behind_, false) || TallyClock::now() - checked_all >= kCheckAllEvery) {
-      cursors.clear();
+      cursors = {};
       checked_all = TallyClock::now();
     }
   }

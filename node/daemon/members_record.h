@@ -22,10 +22,14 @@ namespace decentd::members {
 // Adds up the stored tallies of all rosters. Derives missing ones for at most `patience` and one
 // more round, and reports the rest as uncounted. Writes nothing. Thread-safe.
 absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
-                                std::chrono::milliseconds patience, int64_t since_unix_ms = 0);
+                                std::chrono::milliseconds patience, int64_t since_unix_ms = 0,
+                                RecentRounds known = {});
 
-// By keyspace: where the next call of StoreTallies continues.
-using Cursors = std::map<std::string, std::string>;
+// How far StoreTallies has come. Invariant: `recent` has seen each round before the positions.
+struct Cursors {
+  std::map<std::string, std::string> positions{};  // by keyspace
+  RecentRounds recent{};
+};
 
 // Stores the missing entries of round_cache after the cursors, and deletes those of discarded
 // rounds. REQUIRES: no concurrent call for this store.
@@ -38,6 +42,9 @@ class Record {
   // The store outlives the record.
   Record(Store& store, std::function<void(const std::string&)> warn);
 
+  // Reads no store, and can lack the rounds of the last seconds. See RecentRounds::AddTo.
+  void AddRecent(NodeStatus& status, const Roster& present);
+
   absl::StatusOr<Table> Read(int64_t since_unix_ms);
   // For a reader that found many rounds without an entry.
   void CatchUp();
@@ -49,6 +56,7 @@ class Record {
   const std::function<void(const std::string&)> warn_;
   std::mutex mutex_;
   bool behind_ = false;  // guarded by mutex_
+  RecentRounds recent_;  // guarded by mutex_
   std::condition_variable_any changed_;
   std::jthread thread_;  // the last member, so that it ends first
 };

@@ -134,7 +134,8 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   const Roster& roster = seat->roster_;
   DraftRelay& relay = *seat->relay_;
   seat->driver_.ObserveEvents([&roster, &environment, &relay](const action::Publish& published) {
-    const auto& [round, event, answer] = published;
+    const auto& [round, event, answer, disposition] = published;
+    environment.metrics.OnDisposition(disposition);
     environment.metrics.OnEvent(round, event, event.node ? roster.node(*event.node).name : "");
     relay.OnEvent(round, event);
     environment.drafts->OnEvent(round, event, answer);

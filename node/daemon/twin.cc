@@ -31,7 +31,8 @@ Twin::Twin(const SeatEnvironment& environment, const SeatRecord& of_seat, NodeIn
 
 absl::Status Twin::Start(const SeatEnvironment& environment, Replica::Options options) {
   driver_.ObserveEvents([this, &environment](const action::Publish& published) {
-    const auto& [round, event, answer] = published;
+    const auto& [round, event, answer, disposition] = published;
+    environment.metrics.OnDisposition(disposition);
     environment.metrics.OnEvent(round, event, event.node ? roster_.node(*event.node).name : "");
     environment.drafts->OnEvent(round, event, answer);
   });

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <utility>
 #include <variant>
 
@@ -10,8 +11,11 @@
 #include "node/core/confidence.h"
 #include "node/core/second_pass.h"
 #include "node/proof/bill.h"
+#include "node/proof/comparison.h"
+#include "node/proof/delivery.h"
 #include "node/proof/facts.h"
 #include "node/proof/members_without.h"
+#include "node/proof/reported_confidence.h"
 #include "node/proof/unneeded_judges.h"
 
 namespace decentd::members {
@@ -66,27 +70,77 @@ bool IsContest(const CheckedBundle& proof) {
          (proof.input->answers.size() > 1 || !proof.query.candidates.empty() || proof.query.parent);
 }
 
+// Essays differ without a disagreement.
+bool StandsAlone(const CheckedBundle& proof, size_t position) {
+  return proof.aggregate->support[position].size() == 1 &&
+         StatesResult(proof.roster, *proof.input, position, AnswerAt(proof, position));
+}
+
+// Judges favour their own member's answer.
+void CountScoreOfOthers(const CheckedBundle& proof, size_t position, Counts& counts) {
+  const AggregateAnswer& answer = proof.input->answers[position];
+  double sum = 0;
+  int judges = 0;
+  for (const AggregateSheet& sheet : proof.input->sheets) {
+    const SheetEntry& entry = sheet.entries[position];
+    if (sheet.author == answer.author || !Assesses(sheet, answer) || entry.declined) continue;
+    sum += PointsUnder(proof.roster, entry);
+    ++judges;
+  }
+  if (judges == 0) return;
+  counts[kScored] = 1;
+  counts[kCentiPoints] = static_cast<uint64_t>(std::lround(100 * sum / judges));
+}
+
 // REQUIRES: IsContest.
-void CountOpinions(const CheckedBundle& proof, bool delivered, NodeIndex member,
-                   MemberTally& tally) {
+NodeSet ObjectingJudges(const CheckedBundle& proof, const Delivery& delivery) {
+  NodeSet judges;
   const AggregateInput& input = *proof.input;
   const size_t winner = WinnerIn(*proof.aggregate);
+  if (!proof.query.candidates.empty()) {
+    for (const AggregateSheet& sheet : input.sheets) {
+      // The hook holds a client's call after any low score.
+      const bool counts = Assesses(sheet, input.answers[winner]) || proof.query.judge_harm;
+      if (counts && ObjectsTo(proof.roster, input, sheet, winner)) judges.Add(sheet.author);
+    }
+    return judges;
+  }
+  for (const auto& one : ObjectionsToWinner(proof)) judges.Add(*proof.roster.FindName(one.judge));
+  for (const Objection& one : delivery.assurance.value_or(Assurance{}).objections) {
+    if (one.kind == Objection::Kind::kScore) judges.Add(one.judge);
+  }
+  return judges;
+}
+
+// What the counts of all members share. REQUIRES: IsContest, and a first pass.
+struct Contest {
+  explicit Contest(const CheckedBundle& proof)
+      : delivery(DeliveryOf(proof, {.demand = Demand{}})),
+        objecting(ObjectingJudges(proof, delivery)),
+        comparison(CompareResults(proof.roster, *proof.input)) {}
+
+  Delivery delivery;  // to a program with default settings
+  NodeSet objecting;
+  Comparison comparison;
+};
+
+void CountOpinions(const CheckedBundle& proof, const Contest& contest, NodeIndex member,
+                   MemberTally& tally) {
+  const AggregateInput& input = *proof.input;
   const auto answer = std::ranges::find(input.answers, member, &AggregateAnswer::author);
   if (answer != input.answers.end()) {
     const auto position = static_cast<size_t>(answer - input.answers.begin());
     Counts& counts = tally.answer.counts;
     counts[kAnswers] = 1;
-    counts[kWon] = delivered && HasWinningResult(*proof.aggregate, position);
-    counts[kAlone] = proof.aggregate->support[position].size() == 1;
+    counts[kWon] = contest.delivery.cause.empty() && HasWinningResult(*proof.aggregate, position);
+    counts[kAlone] = StandsAlone(proof, position);
     counts[kWonAlone] = counts[kWon] & counts[kAlone];
+    counts[kOutvoted] = contest.comparison.outvoted.Has(member);
+    counts[kCompared] = counts[kOutvoted] + contest.comparison.agreeing.Has(member);
+    CountScoreOfOthers(proof, position, counts);
   }
-  const auto sheet = std::ranges::find(input.sheets, member, &AggregateSheet::author);
-  if (sheet != input.sheets.end()) {
-    tally.sheet.counts[kSheets] = 1;
-    // The hook holds a client's call after any low score.
-    const bool counts = Assesses(*sheet, input.answers[winner]) || proof.query.judge_harm;
-    tally.sheet.counts[kObjected] = counts && ObjectsTo(proof.roster, input, *sheet, winner);
-  }
+  tally.sheet.counts[kSheets] = std::ranges::count(input.sheets, member, &AggregateSheet::author);
+  tally.sheet.counts[kObjected] = contest.objecting.Has(member);
 }
 
 // REQUIRES: a decided check.
@@ -97,7 +151,7 @@ void CountBlindAnswer(const CheckedBundle& proof, NodeIndex member, Counts& coun
   const auto position = static_cast<size_t>(answer - answers.begin());
   counts[kCheckAnswers] = 1;
   counts[kCheckWon] = HasWinningResult(*proof.aggregate, position);
-  counts[kCheckAlone] = proof.aggregate->support[position].size() == 1;
+  counts[kCheckAlone] = StandsAlone(proof, position);
 }
 
 // Seven bits in each byte, the lowest first. Most counts need one byte.
@@ -154,10 +208,18 @@ Counts Together(const Counts& answer, const Counts& sheet) {
   return both;
 }
 
+std::string_view OwnFamilyOf(const Roster& roster, NodeIndex member) {
+  const std::string& family = roster.node(member).model_family;
+  if (std::ranges::count(roster.nodes(), family, &RosterNode::model_family) > 1) return "";
+  return family;
+}
+
 Tally TallyOf(const CheckedBundle& proof) {
   Tally tally{proof.aggregate ? Tally::Ending::kDecided : Tally::Ending::kFailed};
   const NodeSet unneeded = UnneededJudges(proof);
-  const bool delivered = proof.aggregate && IsDelivered(proof);
+  tally.disposition = DispositionOf(proof);
+  std::optional<Contest> contest;
+  if (IsContest(proof) && !proof.query.parent) contest.emplace(proof);
   const NodeSet panels = proof.roster.panel(Phase::kAnswer) | proof.roster.panel(Phase::kSheet);
   const NodeSet decisive = IsContest(proof) ? DecisiveAmong(proof, panels) : NodeSet();
   for (NodeIndex member{0}; member.value < proof.roster.nodes().size(); ++member.value) {
@@ -165,11 +227,8 @@ Tally TallyOf(const CheckedBundle& proof) {
                     PartOfMember(proof, Phase::kAnswer, member, true),
                     PartOfMember(proof, Phase::kSheet, member, !unneeded.Has(member))};
     if (one.answer.counts[kRounds] + one.sheet.counts[kRounds] == 0) continue;
-    const std::string& family = proof.roster.node(member).model_family;
-    if (std::ranges::count(proof.roster.nodes(), family, &RosterNode::model_family) == 1) {
-      one.family = family;
-    }
-    if (IsContest(proof) && !proof.query.parent) CountOpinions(proof, delivered, member, one);
+    one.family = OwnFamilyOf(proof.roster, member);
+    if (contest) CountOpinions(proof, *contest, member, one);
     if (proof.aggregate && IsCheck(proof.query)) CountBlindAnswer(proof, member, one.answer.counts);
     if (decisive.Has(member)) {
       for (Part* part : {&one.answer, &one.sheet}) part->counts[kChanged] = part->counts[kRounds];
@@ -183,6 +242,7 @@ std::string EncodeTally(const Tally& tally) {
   ByteWriter out;
   out.U8(kTallyVersion);
   out.U8(static_cast<uint8_t>(tally.ending));
+  out.U8(static_cast<uint8_t>(tally.disposition));
   out.U8(static_cast<uint8_t>(tally.members.size()));
   for (const MemberTally& member : tally.members) {
     out.String(member.name);
@@ -198,13 +258,16 @@ std::optional<Tally> DecodeTally(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.U8() != kTallyVersion) return std::nullopt;
   Tally tally{Tally::Ending{in.U8()}};
+  tally.disposition = Disposition{in.U8()};
   tally.members.resize(in.U8());
   for (MemberTally& member : tally.members) {
     member.name = in.String();
     member.family = in.String();
     if (!ReadTallyPart(in, member.answer) || !ReadTallyPart(in, member.sheet)) return std::nullopt;
   }
-  if (!in.AtEnd() || tally.ending > Tally::Ending::kUnreadable) return std::nullopt;
+  if (!in.AtEnd() || tally.ending > Tally::Ending::kUnreadable || tally.disposition > Disposition::kToolCall) {
+    return std::nullopt;
+  }
   return tally;
 }
 

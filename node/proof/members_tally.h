@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/proof/disposition.h"
 #include "node/proof/verify.h"
 
 namespace decentd::members {
@@ -23,12 +24,12 @@ enum Count : uint8_t {
   kChanged,  // without its answer and its sheet, the result or the delivery differs
   // Of its answer. In a second pass the members have read each other, so these stay 0.
   kAnswers,   // usable, in a decided round with another answer
-  kWon,       // it has the winner's result, and the client received this result
-  kAlone,     // there are other answers, and all have different results
+  kWon,       // it has the winner's result, and the council does not withhold this result
+  kAlone,     // it states a result, and all other answers have different ones
   kWonAlone,  // both
   // Of its score sheet. They also stay 0 in a second pass.
   kSheets,     // usable, in a decided round
-  kObjected,   // it gave the winner's result fewer points than min_call_score, or declined it
+  kObjected,   // `ask` shows its score of the winner as an objection
   kNotNeeded,  // the round ended without it, because the winner was certain
   // As the member reports them:
   kPromptTokens,
@@ -43,7 +44,12 @@ enum Count : uint8_t {
   // Of its answer in a check, which it has written without the checked text:
   kCheckAnswers,  // usable, in a decided check with another member's answer
   kCheckWon,      // it has the result that ranks first among the members' answers
-  kCheckAlone,    // all other members' answers have different results
+  kCheckAlone,    // it states a result, and all other members' answers have different ones
+  // Of its answer in a first pass:
+  kCompared,    // it agrees or is outvoted (comparison.h)
+  kOutvoted,
+  kScored,      // it is one of kAnswers, and other judges have read it
+  kCentiPoints,  // the mean of their scores
   kCounts,
 };
 using Counts = std::array<uint64_t, kCounts>;
@@ -76,13 +82,17 @@ struct Tally {
 
   Ending ending = Ending::kUnreadable;
   std::vector<MemberTally> members{};  // those that the round asked, in the roster's order
+  Disposition disposition = Disposition::kNoAnswer;
   friend bool operator==(const Tally&, const Tally&) = default;
 };
+
+// The value of MemberTally::family.
+std::string_view OwnFamilyOf(const Roster& roster, NodeIndex member);
 
 Tally TallyOf(const CheckedBundle& proof);
 
 // A node counts its rounds again if their stored tallies have another version.
-inline constexpr uint8_t kTallyVersion = 3;
+inline constexpr uint8_t kTallyVersion = 4;
 
 std::string EncodeTally(const Tally& tally);
 // No value for another version, or for damaged bytes.

@@ -38,8 +38,14 @@ size_t OnlyWinnerOf(const Roster& roster, Rule rule, const AggregateInput& input
   return aggregate::MembersFirst(roster, input, table).ranking().front();
 }
 
-// Whether the client receives, or may execute, the winner of `input`. This is the round's input,
-// from which a member can be `left_out`.
+bool HasVeto(const CheckedBundle& proof, const AggregateInput& input, size_t winner) {
+  AggregateResult result;  // the veto reads only the winner
+  result.ranking = {winner};
+  return IsSubjectToVeto(proof) && VetoOf(proof.roster, input, result) != Veto::kNone;
+}
+
+// Whether a program would receive the winner of `input`. This is the round's input, from which a
+// member can be `left_out`. DeliveryOf needs a whole proof, so this asks its rules of the core.
 bool Delivers(const CheckedBundle& proof, const AggregateInput& input, size_t winner,
               std::optional<NodeIndex> left_out) {
   const Query& query = proof.query;
@@ -50,7 +56,8 @@ bool Delivers(const CheckedBundle& proof, const AggregateInput& input, size_t wi
       const auto* sheet = std::get_if<Sheet>(&propose.payload);
       if (sheet != nullptr && judge != left_out) sheets.push_back(sheet);
     }
-    return PreferencesOf(proof.roster, query, *proof.input, position, sheets).replaces();
+    return PreferencesOf(proof.roster, query, *proof.input, position, sheets).replaces() &&
+           !HasVeto(proof, input, winner);
   }
   if (!query.candidates.empty()) {
     // One objection stops a call that the hook submits. Other clients choose their own minimum.
@@ -59,7 +66,7 @@ bool Delivers(const CheckedBundle& proof, const AggregateInput& input, size_t wi
     });
   }
   const Answer& answer = AnswerAt(proof, position);
-  if (answer.tool_calls.empty()) return true;
+  if (answer.tool_calls.empty()) return !HasVeto(proof, input, winner);
   const std::vector<bool> required = RequireAgreed(query.offer, answer);
   if (Assure(proof.roster, input, winner, required).withheld != Withheld::kNo) return false;
   const Guard guard = GuardOf(query.offer, answer);
@@ -69,8 +76,8 @@ bool Delivers(const CheckedBundle& proof, const AggregateInput& input, size_t wi
                              [&](const Objection& one) { return one.judge == left_out; });
 }
 
-bool ChangesWithout(const CheckedBundle& proof, const AggregateInput& rest, NodeIndex member) {
-  const bool delivered = IsDelivered(proof);
+bool ChangesWithout(const CheckedBundle& proof, bool delivered, const AggregateInput& rest,
+                    NodeIndex member) {
   if (rest.answers.empty() || (rest.sheets.empty() && !proof.verdict.unjudged())) {
     return delivered || !proof.query.parent;
   }
@@ -102,18 +109,15 @@ bool ObjectsTo(const Roster& roster, const AggregateInput& input, const Aggregat
   return false;
 }
 
-bool IsDelivered(const CheckedBundle& proof) {
-  return Delivers(proof, *proof.input, WinnerIn(*proof.aggregate), std::nullopt);
-}
-
 NodeSet DecisiveAmong(const CheckedBundle& proof, const NodeSet& members) {
   const AggregateInput all = aggregate::AsRankedBy(proof.verdict.rule, *proof.input);
   AggregateInput rest;  // outside the loop, so that each copy reuses the memory of its n^2 entries
+  const bool delivered = Delivers(proof, *proof.input, WinnerIn(*proof.aggregate), std::nullopt);
   NodeSet decisive;
   members.ForEach([&](NodeIndex member) {
     rest = all;
     RemoveMember(rest, member);
-    if (ChangesWithout(proof, rest, member)) decisive.Add(member);
+    if (ChangesWithout(proof, delivered, rest, member)) decisive.Add(member);
   });
   return decisive;
 }

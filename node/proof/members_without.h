@@ -15,9 +15,6 @@ bool HasWinningResult(const AggregateResult& result, size_t answer);
 bool ObjectsTo(const Roster& roster, const AggregateInput& input, const AggregateSheet& sheet,
                size_t answer);
 
-// False if the winner's calls are withheld, or if the first winner stays after a second pass.
-bool IsDelivered(const CheckedBundle& proof);
-
 // The members without whose answer and sheet another result wins under the round's rule, or the
 // delivery differs. One answer and one sheet suffice: a council without the member would have lower
 // minimums, or would wait for another judge.

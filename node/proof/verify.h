@@ -46,6 +46,7 @@ class CheckedBundle {
  private:
   explicit CheckedBundle(Roster r) : roster(std::move(r)) {}
   friend class EarlyReport;  // prints an open round in this form, and never passes the value on
+  friend class OwnRound;     // reads a node's certified round in this form, with the same promise
   friend class BundleReader;
 };
 

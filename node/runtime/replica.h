@@ -96,6 +96,7 @@ class Replica {
     uint64_t next_record = 0;            // number in the journal
     store::v1::JournalRecord record;     // of the current batch
     std::vector<RoundEvent> events;      // seq = position + 1
+    Disposition disposition = Disposition::kNoAnswer;         // set before the event kCertified
     std::optional<int64_t> flush_by_ms;  // for the collected votes
     bool unsent = false;                 // this node has had no link since it sponsored the round
     bool stranded = false;               // as in RoundSummary

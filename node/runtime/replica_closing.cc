@@ -71,9 +71,10 @@ void Replica::CloseCertified(const RoundId& id) {
 void Replica::TakeOver(const input::Record& record) {
   const CheckedBundle& proof = *record.bundle;
   const RoundId& id = proof.round;
+  const Disposition disposition = DispositionOf(proof);
   std::string line = ShortName(id) + " taken over decided from " + roster_.node(record.from).name;
   if (options_.spending != nullptr) {  // the simulator's nodes have no operator
-    line += VerdictForLog(roster_, proof.verdict, CertifiedRound::Of(proof).answers);
+    line += VerdictForLog(roster_, proof.verdict, CertifiedRound::Of(proof).answers, disposition);
   }
   const action::Report report{false, "round taken over", std::move(line), id, record.from};
   if (const auto it = rounds_.find(id); it != rounds_.end()) {
@@ -82,7 +83,9 @@ void Replica::TakeOver(const input::Record& record) {
   }
   const LocalFacts local = StoreMissed(proof);
   if (local.root) large_query_bytes_ += record.query.envelope()->body.size();
-  for (const RoundEvent& event : local.events) out_.Then(action::Publish{id, event});
+  for (const RoundEvent& event : local.events) {
+    out_.Then(action::Publish{id, event, nullptr, event.last() ? disposition : Disposition::kNoAnswer});
+  }
   out_.Then(report);
   NameToDependants(Round(roster_, self_, record.query), *DecodeBundle(proof.bytes));
 }
@@ -127,6 +130,7 @@ void Replica::CloseWithProof(OpenRounds::iterator it, const CheckedBundle& proof
   const std::optional<int64_t> decided = TimeOfOwnDecision(open.round, open.events);
   const int64_t finished = was_away ? decided.value_or(open.started_unix_ms) : now_.unix_ms;
   if (!open.round.outcome()) AddEvent(open, OutcomeNotice(proof));
+  open.disposition = DispositionOf(proof);
   AddEvent(open, CertifiedNotice(proof));
   Close(it, CertifiedRound::Of(proof), finished);
 }

@@ -14,6 +14,7 @@
 #include "node/codec/verifier.h"
 #include "node/core/fault.h"
 #include "node/llm/models.h"
+#include "node/proof/disposition.h"
 #include "node/proof/verify.h"
 #include "node/runtime/member_health.h"
 #include "storage/store.h"
@@ -161,6 +162,7 @@ struct Publish {
   RoundId round;
   RoundEvent event;
   std::shared_ptr<const Answer> answer{};  // the received one; null after a restart
+  Disposition disposition = Disposition::kNoAnswer;             // only with the event kCertified
 };
 struct Submitted {
   uint64_t ticket;

@@ -13,6 +13,7 @@
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/database/texts.h"
+#include "node/runtime/own_round.h"
 #include "node/runtime/replica.h"
 #include "node/runtime/round_event.h"
 #include "node/spending/spending.h"
@@ -172,7 +173,12 @@ void Replica::AddEvent(OpenRound& open, const Notice& notice) {
   if (!open.events.empty() && open.events.back().last()) return;
   open.events.push_back(ToRoundEvent(notice, open.events.size() + 1, now_.unix_ms));
   const std::shared_ptr<const Answer> answer = ReceivedAnswer(open.round, notice);
-  if (!replaying_) out_.Then(action::Publish{open.round.id(), open.events.back(), answer});
+  if (notice.type == Notice::Type::kCertified && open.round.finished()) {
+    open.disposition = OwnRound::DispositionOf(open.round);
+  }
+  if (replaying_) return;
+  const Disposition disposition = notice.type == Notice::Type::kCertified ? open.disposition : Disposition::kNoAnswer;
+  out_.Then(action::Publish{open.round.id(), open.events.back(), answer, disposition});
 }
 
 void Replica::CallModels(OpenRound& open, const Effects& effects) {

@@ -123,7 +123,7 @@ void Replica::ReportEnd(const OpenRound& open) {
   if (!cancelled) line += DescribeMissingMembers(round);
   if (round.outcome()) {
     line += VerdictForLog(roster_, *round.outcome(),
-                          round.verdict() ? round.agreed_answers() : SlotSet());
+                          round.verdict() ? round.agreed_answers() : SlotSet(), open.disposition);
   }
   // Without a cause, the log omits no line.
   out_.Then(action::Report{!decided && !cancelled, "", std::move(line), round.id(),

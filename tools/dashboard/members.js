@@ -2,10 +2,11 @@
 // shows its reply.
 
 import { get, poll } from './api.js';
-import { fill, h, notice, section } from './dom.js';
+import { fill, fold, h, notice, section } from './dom.js';
 import { costInWords, count, duration, plural, UNKNOWN } from './format.js';
 import { byDay, daysAsCsv, hasCost, utcDay } from './members_days.js';
 import { member } from './names.js';
+import { latestOutvoted, outvotedInWords } from './recent.js';
 import { Table } from './table.js';
 
 const PAUSE_MS = 2000;
@@ -55,20 +56,34 @@ function modelCell(row) {
   ];
 }
 
+const MODEL = { key: 'model', label: 'Model', rowHeader: true, value: (row) => row.model, cell: modelCell };
+
+const answerTime = (row) => (row.mean_answer_ms === null ? none() : duration(row.mean_answer_ms));
+
+const SHORT_COLUMNS = [
+  MODEL,
+  { key: 'score', label: 'Score', numeric: true, value: (row) => row.score, cell: (row) => row.score?.toFixed(1) ?? none() },
+  rateColumn('won', 'Best', 'answers'),
+  rateColumn('outvoted', 'Outvoted', 'compared'),
+  rateColumn('missing', 'Missing', 'rounds'),
+  { key: 'time', label: 'Time', numeric: true, value: (row) => row.mean_answer_ms, cell: answerTime },
+  COST,
+];
+
 const COLUMNS = [
-  { key: 'model', label: 'Model', rowHeader: true, value: (row) => row.model, cell: modelCell },
+  MODEL,
   ROUNDS,
   rateColumn('won', 'Its result won', 'answers'),
   rateColumn('alone', 'No other agreed', 'answers',
     (row) => (row.won_alone > 0 ? hint(`won ${short(row.won_alone)}`) : null)),
-  rateColumn('overruled', 'Another result won', 'answers'),
+  rateColumn('overruled', 'Did not win', 'answers'),
   rateColumn('objected', 'Objected', 'sheets'),
   rateColumn('missing', 'Missing', 'rounds'),
   rateColumn('changed', 'Decided the result', 'decided'),
   {
     key: 'time', label: 'Time', numeric: true, value: (row) => row.mean_answer_ms,
     cell: (row) => [
-      row.mean_answer_ms === null ? none() : duration(row.mean_answer_ms),
+      answerTime(row),
       row.mean_sheet_ms === null ? null : hint(unbroken(`scores: ${duration(row.mean_sheet_ms)}`)),
     ],
   },
@@ -81,15 +96,15 @@ const CHECK_RATES = [
 ];
 
 /** The columns of a table with only the models' costs. */
-export const COST_COLUMNS = [COLUMNS[0], ROUNDS, COST];
+export const COST_COLUMNS = [MODEL, ROUNDS, COST];
 
-function definitions(texts) {
-  return h('dl', { class: 'facts' }, [...COLUMNS, ...CHECK_RATES].filter(({ key }) => texts[key])
+function definitions(texts, columns) {
+  return h('dl', { class: 'facts' }, columns.filter(({ key }) => texts[key])
     .map(({ key, label }) => [h('dt', {}, label), h('dd', {}, texts[key])]));
 }
 
 const HOW_TO_READ = '“Decided the result” leaves out one member at a time: if members agree, none of them ' +
-  'decides alone, but you cannot remove them all. Essays differ, so usually no other member agrees.';
+  'decides alone, but you cannot remove them all.';
 
 function saveCsv(days) {
   const url = URL.createObjectURL(new Blob([daysAsCsv(days)], { type: 'text/csv' }));
@@ -102,8 +117,7 @@ const rowKey = (row) => JSON.stringify([row.member, row.model, row.other_models]
 function checksSection({ data }) {
   const rows = data.filter((row) => row.check_answers > 0);
   if (rows.length === 0) return null;
-  const table = new Table({ caption: 'Models in checks', hideCaption: true, columns: [COLUMNS[0], ...CHECK_RATES], rowKey });
-  table.element.classList.add('members-table');
+  const table = membersTable('Models in checks', [MODEL, ...CHECK_RATES]);
   table.update(rows);
   return section('In checks', table.element);
 }
@@ -133,15 +147,29 @@ function omissions({ uncounted, unreadable }) {
   ];
 }
 
+function findings({ named, withheld, answers, data }) {
+  const lines = named.map(({ member: name, recent }) => {
+    const model = data.find((row) => row.member === name && row.current && row.compared > 0)?.model;
+    return notice('warn', h('p', { 'data-named': name },
+      member(model, name), ` was outvoted ${outvotedInWords(recent)}. `, latestOutvoted(recent)));
+  });
+  const sum = Object.values(withheld).reduce((a, b) => a + b, 0);
+  return [lines, sum === 0 ? null
+    : h('p', { 'data-withheld': sum }, `${count(sum)} of ${plural(answers, 'answer')} ${sum === 1 ? 'was' : 'were'} withheld.`)];
+}
+
+function membersTable(caption, columns) {
+  const table = new Table({ caption, hideCaption: true, columns, rowKey });
+  table.element.classList.add('members-table');
+  return table;
+}
+
 export async function render(main, { signal }) {
   const state = h('div', { role: 'status' }, h('p', { class: 'hint' }, 'Loading…'));
-  const details = h('div', {});
-  const table = new Table({
-    caption: 'Models in all stored rounds', hideCaption: true, columns: COLUMNS, rowKey,
-  });
-  table.element.classList.add('members-table');
-  table.element.hidden = true;
-  fill(main, h('h1', {}, 'Members'), state, table.element, details);
+  const [found, details, days] = [h('div', {}), h('div', {}), h('div', {})];
+  const brief = membersTable('Models in all stored rounds', SHORT_COLUMNS), table = membersTable('All counts of the models', COLUMNS);
+  const content = h('div', { hidden: true }, brief.element, found, fold('Details', table.element, details), days);
+  fill(main, h('h1', {}, 'Members'), state, content);
 
   await poll(async () => {
     const reply = await get('/v1/members', signal);
@@ -151,12 +179,12 @@ export async function render(main, { signal }) {
       ? h('p', {}, 'No stored rounds yet. ', h('a', { href: '#/chat' }, 'Ask a question'), '.')
       : h('p', {}, `${plural(reply.rounds, 'stored round')}${failed}. ${reply.caution}`),
       omissions(reply));
-    table.update(reply.data);
-    table.element.hidden = empty;
-    fill(details, empty ? null
-      : [checksSection(reply),
-        section('The columns', definitions(reply.definitions), h('p', { class: 'hint' }, HOW_TO_READ)),
-        daysSection(reply)]);
+    for (const one of [brief, table]) one.update(reply.data);
+    content.hidden = empty;
+    fill(found, findings(reply), definitions(reply.definitions, SHORT_COLUMNS));
+    fill(details, checksSection(reply), section('The columns',
+      definitions(reply.definitions, [...COLUMNS, ...CHECK_RATES]), h('p', { class: 'hint' }, HOW_TO_READ)));
+    fill(days, daysSection(reply));
     return !reply.complete;
   }, PAUSE_MS, signal);
 }

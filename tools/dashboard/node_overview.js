@@ -3,6 +3,7 @@
 import { h, notice, onRequest, words } from './dom.js';
 import { code, count, duration, moment, plural } from './format.js';
 import { member } from './names.js';
+import { latestOutvoted, outvotedInWords } from './recent.js';
 import { byCause } from './trouble.js';
 
 const MAX_CLOCK_OFFSET_MS = 60_000;
@@ -86,6 +87,14 @@ export function nodeProblems(nodes, self) {
   const lines = problems.map(({ agents, part, cause, original }) => h('li', { 'data-problem': agents.map(({ name }) => name).join(' ') },
     h('div', {}, agents.map(({ model, name }, i) => [i > 0 && ', ', member(model, name)])),
     part, cause && [': ', words(cause)], onRequest(original)));
+  for (const { model, name, health: { recent } } of nodes.filter(({ health }) => health.recent?.named)) {
+    lines.push(h('li', { 'data-named': name }, h('div', {}, member(model, name)),
+      `Outvoted ${outvotedInWords(recent)}. `, latestOutvoted(recent)));
+  }
+  if (self.recent?.mostly_withheld) {
+    lines.push(h('li', { 'data-problem': 'withheld' }, `${self.recent.withheld} of the last ${self.recent.answers} answers were withheld. `,
+      h('a', { href: '#/members' }, 'Compare the members')));
+  }
   if (self.evidence > 0) {
     lines.push(h('li', { 'data-problem': 'evidence' }, `This node has ${plural(self.evidence, 'proof')} that a member signed contradictory statements. Run `,
       code('decentctl evidence ls'), '.'));

@@ -192,6 +192,14 @@ struct HttpApi::Impl {
     return Dump(table->ToJson(node.roster())) + "\n";
   }
 
+  NodeStatus StatusWithRecent(const PublicKey& client) const {
+    NodeStatus status = StatusFor(access, client);
+    node.add_recent(status);
+    if (ReadsAllRounds(access, client)) return status;
+    for (MemberPace& member : status.members) member.recent.latest_round.clear();  // of another key
+    return status;
+  }
+
   // Empty without a valid challenge.
   std::string SignedChallenge(const HttpRequest& request) const {
     for (const auto& [name, value] : QueryParameters(request.query)) {
@@ -258,7 +266,7 @@ struct HttpApi::Impl {
            ClientLimits limits = access.limits->LimitsOf(call.client);
            const ToolPolicy of_node = access.tool_policy.Get();
            for (const auto& tool : of_node.guard) limits.tool_policy.guard.push_back(tool);
-           return NodesReply(StatusFor(access, call.client), node.peers(), node.roster(), limits,
+           return NodesReply(StatusWithRecent(call.client), node.peers(), node.roster(), limits,
                              SignedChallenge(call.exchange->request()));
          })},
         {"GET", "/v1/peers", kClient, kQuick,

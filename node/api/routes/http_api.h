@@ -46,6 +46,7 @@ struct ApiNode {
   // The members' record over the stored rounds. It can need a large part of a second.
   std::function<absl::StatusOr<members::Table>(int64_t since_unix_ms)> members_table =
       [](int64_t) { return members::Table(0); };
+  std::function<void(NodeStatus&)> add_recent = [](NodeStatus&) {};  // sets the fields `recent`
   // For filters that are not plain. It can need as long.
   RoundFinder find_rounds = [](const RoundFilter&) { return absl::InvalidArgumentError("no index"); };
   // The stored rounds whose id begins with these bytes.

@@ -37,6 +37,11 @@ struct Metrics::Impl {
           .Name("decentd_rounds_total")
           .Help("Finished rounds by outcome. 'undecided' means abandoned without a decision.")
           .Register(registry);
+  prometheus::Family<prometheus::Counter>& withheld =
+      prometheus::BuildCounter()
+          .Name("decentd_withheld_answers_total")
+          .Help("Winners that a program with default settings does not receive, by cause.")
+          .Register(registry);
   prometheus::Family<prometheus::Histogram>& round_seconds =
       prometheus::BuildHistogram()
           .Name("decentd_round_duration_seconds")
@@ -94,6 +99,7 @@ struct Metrics::Impl {
          {"decided", "too_few_answers", "too_few_sheets", "cancelled", "undecided"}) {
       rounds.Add({{"outcome", outcome}});
     }
+    for (const Disposition disposition : kWithheldDispositions) withheld.Add({{"cause", CauseOfWithholding(disposition)}});
     failed_writes.Add({});
     sync_seconds.Add({}, kShort);
   }
@@ -186,6 +192,10 @@ void Metrics::OnEvent(const RoundId& round, const RoundEvent& event, const std::
     case Type::kCertified:
       break;
   }
+}
+
+void Metrics::OnDisposition(Disposition disposition) {
+  if (IsWithheld(disposition)) impl_->withheld.Add({{"cause", CauseOfWithholding(disposition)}}).Increment();
 }
 
 void Metrics::Watch(std::function<NodeStatus()> status, PeerInfoProvider peers) {

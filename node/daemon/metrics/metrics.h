@@ -11,6 +11,7 @@
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "node/llm/models.h"
+#include "node/proof/disposition.h"
 #include "storage/store.h"
 
 namespace decentd {
@@ -38,6 +39,7 @@ class Metrics {
 
   // `node`: the name of the event's node, or empty.
   void OnEvent(const RoundId& round, const RoundEvent& event, const std::string& node);
+  void OnDisposition(Disposition disposition);
 
   // `route`: the pattern of the route; empty if there is none.
   void OnHttpReply(const std::string& route, int status);

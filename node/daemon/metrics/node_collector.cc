@@ -81,7 +81,17 @@ void Describe(const NodeStatus& status, Families& out) {
     out.Gauge("decentd_member_patience_seconds",
               "How long this node would now wait for the member after the others.",
               member.patience_ms / 1000, labels);
+    out.Gauge("decentd_member_compared_rounds",
+              "The last compared rounds of the member's model: at most 20, within seven days.",
+              member.recent.compared, labels);
+    out.Gauge("decentd_member_outvoted_rounds", "Those of them in which the member was outvoted.",
+              member.recent.outvoted, labels);
+    out.Gauge("decentd_member_named", "1 if the member was outvoted in at least 14 of them, else 0.",
+              member.recent.named, labels);
   }
+  out.Gauge("decentd_answers_mostly_withheld",
+            "1 if most of the last 20 answers within seven days were withheld, and at least 5.",
+            status.recent.mostly_withheld);
   out.Gauge("decentd_consecutive_failed_rounds",
             "Rounds that lacked working members, since the last decided one. Also open ones.",
             status.consecutive_failures);

@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "node/core/roster.h"
+#include "node/proof/disposition.h"
 #include "node/questions/asking/policy.h"
 
 namespace decentd {
 
 inline constexpr char kModelName[] = "decent";
-inline constexpr char kAutoModelName[] = "decent-auto";
 inline constexpr char kMergeModelName[] = "decent-merge";
 inline constexpr char kReviewModelName[] = "decent-review";
 

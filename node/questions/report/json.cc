@@ -46,6 +46,9 @@ std::string NameOf(Enum value, const Name<Enum> (&names)[kSize]) {
   return "unknown";
 }
 
+template <class T>
+constexpr bool kIsRecent = std::is_same_v<T, RecentComparisons> || std::is_same_v<T, RecentAnswers>;
+
 // FieldWriter and FieldReader have the same methods, so that one function per type lists its fields
 // for both.
 class FieldWriter {
@@ -96,6 +99,8 @@ class FieldWriter {
       Json list = Json::array();
       for (const auto& one : value) list.push_back(ToJson(one));
       return list;
+    } else if constexpr (kIsRecent<T>) {
+      return ToJson(value);
     } else if constexpr (std::is_same_v<T, std::vector<MemberPath>>) {
       Json list = Json::array();
       for (const auto& one : value) list.push_back({{"name", one.name}, {"through", one.through}});
@@ -169,6 +174,8 @@ class FieldReader {
         auto item = FromJson<typename T::value_type>(one);
         if (item.ok()) value.push_back(*std::move(item));
       }
+    } else if constexpr (kIsRecent<T>) {
+      value = FromJson<T>(json).value_or(T{});
     } else if constexpr (std::is_same_v<T, std::vector<MemberPath>>) {
       for (const Json& one : json) {
         value.push_back({one.at("name").get<std::string>(),
@@ -247,6 +254,21 @@ void Fields(Io& io, RosterStatus& roster) {
 }
 
 template <class Io>
+void Fields(Io& io, RecentComparisons& recent) {
+  io("compared", recent.compared);
+  io("outvoted", recent.outvoted);
+  io("named", recent.named);
+  io("latest_round", recent.latest_round);
+}
+
+template <class Io>
+void Fields(Io& io, RecentAnswers& recent) {
+  io("answers", recent.answers);
+  io("withheld", recent.withheld);
+  io("mostly_withheld", recent.mostly_withheld);
+}
+
+template <class Io>
 void Fields(Io& io, MemberPace& member) {
   io("name", member.name);
   io("answer_ms", member.answer_ms);
@@ -261,6 +283,7 @@ void Fields(Io& io, MemberPace& member) {
   io("judge_cause", member.judge_cause);
   io("over_budget", member.over_budget);
   io("budget_notice", member.budget_notice);
+  io("recent", member.recent);
 }
 
 template <class Io>
@@ -296,6 +319,7 @@ void Fields(Io& io, NodeStatus& status) {
   io("members", status.members);
   io("paths", status.paths);
   io("hubs", status.hubs);
+  io("recent", status.recent);
 }
 
 template <class Io>
@@ -356,6 +380,8 @@ Json ToJson(const RoundSummary& round) { return Written(round); }
 Json ToJson(const NodeStatus& status) { return Written(status); }
 Json ToJson(const RosterStatus& roster) { return Written(roster); }
 Json ToJson(const MemberPace& member) { return Written(member); }
+Json ToJson(const RecentComparisons& recent) { return Written(recent); }
+Json ToJson(const RecentAnswers& recent) { return Written(recent); }
 Json ToJson(const PeerInfo& peer) { return Written(peer); }
 Json ToJson(const CostEstimate& estimate) { return Written(estimate); }
 Json ToJson(const StoredEvidence& evidence) {
@@ -388,6 +414,8 @@ template absl::StatusOr<RoundSummary> FromJson(const Json& json);
 template absl::StatusOr<RoundEvent> FromJson(const Json& json);
 template absl::StatusOr<NodeStatus> FromJson(const Json& json);
 template absl::StatusOr<RosterStatus> FromJson(const Json& json);
+template absl::StatusOr<RecentComparisons> FromJson(const Json& json);
+template absl::StatusOr<RecentAnswers> FromJson(const Json& json);
 template absl::StatusOr<PeerInfo> FromJson(const Json& json);
 template absl::StatusOr<CostEstimate> FromJson(const Json& json);
 template absl::StatusOr<StoredEvidence> FromJson(const Json& json);

@@ -21,6 +21,8 @@ Json ToJson(const RoundEvent& event);  // without fields that do not apply
 Json ToJson(const NodeStatus& status);
 Json ToJson(const RosterStatus& roster);
 Json ToJson(const MemberPace& member);
+Json ToJson(const RecentComparisons& recent);
+Json ToJson(const RecentAnswers& recent);
 Json ToJson(const PeerInfo& peer);
 Json ToJson(const CostEstimate& estimate);
 Json ToJson(const StoredEvidence& evidence);  // without its bytes

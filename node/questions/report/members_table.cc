@@ -12,15 +12,17 @@ constexpr int64_t kMsPerDay = 24 * 60 * 60 * 1000;
 // The page and the terminal print these texts, so that each column has one definition.
 constexpr std::pair<const char*, const char*> kDefinitions[] = {
     {"rounds", "The round asked the member for an answer or for scores."},
-    {"won", "It had rivals, and its result was delivered; equal results all win."},
-    {"alone", "Other members answered too, and none of them was found to have its result."},
-    {"overruled", "The winner was not found to have its result, or its tool call was withheld."},
-    {"objected", "Its judge gave the winning result fewer points than min_call_score."},
+    {"score", "The mean of the points, from 0 to 20, that the other judges gave its answers."},
+    {"won", "It had rivals, and its result won and was not withheld; equal results all win."},
+    {"outvoted", "Most members shared one result, and the judges noted another one for it."},
+    {"alone", "It stated a result, and none of the other answers was found to have this result."},
+    {"overruled", "The winner was not found to have its result, or was withheld."},
+    {"objected", "Its judge found a fault in the winning answer."},
     {"missing", "Its answer or its scores were needed, but were late or failed."},
     {"changed", "The result or its delivery would differ without this member."},
     {"check_won", "In a check, its own answer had the result that the judges ranked first."},
     {"check_alone", "In a check, no other member was found to have its result."},
-    {"time", "The mean time of its model for one answer, as the member reports it."},
+    {"time", "The mean time of its model for one answer, without its node's queue, as the member reports it."},
     {"cost", "The estimate that the member reports for its answers and scores."},
 };
 constexpr char kCaution[] =
@@ -50,11 +52,15 @@ void PutCounts(const Counts& counts, Json& json) {
                                                      {"not_needed", counts[kNotNeeded]},
                                                      {"check_answers", counts[kCheckAnswers]},
                                                      {"check_won", counts[kCheckWon]},
-                                                     {"check_alone", counts[kCheckAlone]}};
+                                                     {"check_alone", counts[kCheckAlone]},
+                                                     {"compared", counts[kCompared]},
+                                                     {"outvoted", counts[kOutvoted]}};
   for (const auto& [name, count] : fields) json[name] = count;
   const auto mean = [&](Count sum, Count calls) {
     return counts[calls] == 0 ? Json() : Json(counts[sum] / counts[calls]);
   };
+  const Json centi_points = mean(kCentiPoints, kScored);
+  json["score"] = centi_points.is_null() ? Json() : Json(centi_points.get<double>() / 100);
   json["mean_answer_ms"] = mean(kAnswerMs, kTimedAnswers);
   json["mean_sheet_ms"] = mean(kSheetMs, kTimedSheets);
   PutUsage(counts, json);
@@ -110,7 +116,9 @@ void Table::Member::AddTo(const std::string& model, const Counts& counts, int64_
   rows.erase(rows.begin());
 }
 
-void Table::AddRound(int64_t finished_unix_ms, const Tally& tally) {
+void Table::AddRound(int64_t finished_unix_ms, const RoundId& round, const Tally& tally) {
+  if (finished_unix_ms >= known_unix_ms_) recent_.Add(finished_unix_ms, round, tally);
+  if (tally.disposition != Disposition::kNoAnswer) ++dispositions_[tally.disposition];
   ++(tally.ending == Tally::Ending::kDecided  ? decided_
      : tally.ending == Tally::Ending::kFailed ? failed_
                                               : unreadable_);
@@ -201,11 +209,28 @@ Json Table::DaysJson() const {
   return days;
 }
 
+Json Table::NamedJson(const Roster& present) const {
+  Json named = Json::array();
+  for (NodeIndex member{0}; member.value < present.n(); ++member.value) {
+    const RecentComparisons recent = recent_.Of(present, member, now_unix_ms_);
+    if (!recent.named) continue;
+    named.push_back({{"member", present.node(member).name}, {"recent", decentd::ToJson(recent)}});
+  }
+  return named;
+}
+
 Json Table::ToJson(const Roster& present) const {
   Json json = Json::object();
   json["object"] = "list";
   json["rounds"] = decided_ + failed_;
   json["failed"] = failed_;
+  uint64_t answers = 0;
+  for (const auto& [disposition, rounds] : dispositions_) answers += rounds;
+  json["answers"] = answers;
+  for (const Disposition disposition : kWithheldDispositions) {
+    json["withheld"][CauseOfWithholding(disposition)] = dispositions_.contains(disposition) ? dispositions_.at(disposition) : 0;
+  }
+  json["named"] = NamedJson(present);
   json["complete"] = uncounted_ == 0;
   json["uncounted"] = uncounted_;
   json["unreadable"] = unreadable_;

@@ -8,28 +8,32 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "node/core/roster.h"
 #include "node/proof/members_tally.h"
 #include "node/questions/report/json.h"
+#include "node/questions/report/recent_rounds.h"
 
 namespace decentd::members {
 
-// Of one member. Its models with the oldest last use share one further row.
-inline constexpr size_t kMaxModels = 8;
 // The costs by day cover this number of days in UTC, including the present one.
 inline constexpr int64_t kDays = 30;
 
 class Table {
  public:
-  explicit Table(int64_t now_unix_ms, int64_t since_unix_ms = 0)
-      : now_unix_ms_(now_unix_ms), since_unix_ms_(since_unix_ms) {}
+  // `known` can lack the newest rounds. With it, a short period still names the same members.
+  explicit Table(int64_t now_unix_ms, int64_t since_unix_ms = 0, RecentRounds known = {})
+      : now_unix_ms_(now_unix_ms),
+        since_unix_ms_(since_unix_ms),
+        known_unix_ms_(known.newest_unix_ms()),
+        recent_(std::move(known)) {}
   int64_t since_unix_ms() const { return since_unix_ms_; }
 
   // Call it for the oldest round first: a missing answer names no model, so it belongs to the model
   // that the member named last.
-  void AddRound(int64_t finished_unix_ms, const Tally& tally);
+  void AddRound(int64_t finished_unix_ms, const RoundId& round, const Tally& tally);
   // For a stored round that has no tally yet.
   void AddUncounted() { ++uncounted_; }
   uint64_t uncounted() const { return uncounted_; }
@@ -49,7 +53,7 @@ class Table {
   struct Member {
     std::string answer_model, sheet_model, family;  // the latest ones
     std::vector<Row> rows;                          // the latest use is last
-    Row others;
+    Row others;                                     // the models beyond kMaxModels
     std::map<int64_t, Counts> days;
 
     void NoteModels(const MemberTally& tally);
@@ -64,8 +68,11 @@ class Table {
   std::vector<ShownRow> RowsOfMembers(const Roster& present) const;
   Json RowsJson(const Roster& present) const;
   Json DaysJson() const;
+  Json NamedJson(const Roster& present) const;
 
-  int64_t now_unix_ms_, since_unix_ms_;
+  int64_t now_unix_ms_, since_unix_ms_, known_unix_ms_;
+  RecentRounds recent_;
+  std::map<Disposition, uint64_t> dispositions_;
   Counts total_{};
   bool deleted_ = false;
   std::map<std::string, Member, std::less<>> members_;

@@ -11,6 +11,7 @@ namespace {
 
 struct MembersOptions : OnlineOptions {
   int64_t since_unix_ms = 0;
+  bool details = false;
 };
 
 ExitCode ShowMembersRecord(const Context& context, const MembersOptions& options,
@@ -21,7 +22,8 @@ ExitCode ShowMembersRecord(const Context& context, const MembersOptions& options
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   reply->value["node"] = reply->url;
   context.out << (options.json ? DumpJson(reply->value)
-                               : MembersText(reply->value, context.screen, context.invocation));
+                               : MembersText(reply->value, options.details, context.screen,
+                                             context.invocation));
   return ExitCode::kOk;
 }
 
@@ -29,9 +31,10 @@ ExitCode ShowMembersRecord(const Context& context, const MembersOptions& options
 
 void AddMembersCommand(CLI::App& app, Context& context) {
   const auto [command, options] = AddOnlineCommand<MembersOptions>(
-      app, context, "members", "Show what each model contributed and cost in the stored rounds",
+      app, context, "members", "Compare the models, and name one that the others often outvote",
       ShowMembersRecord);
   AddSinceOption(command, options->since_unix_ms);
+  command->add_flag("--details", options->details, "Show all columns, and what each one means");
   AddJsonFlag(command, options->json);
   SetExamples(command, {"decentctl members", "decentctl members --since 7d",
                         "decentctl members --node 127.0.0.1:8400 --json"});

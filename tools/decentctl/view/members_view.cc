@@ -6,9 +6,11 @@
 #include "absl/strings/str_format.h"
 #include "node/base/json/members.h"
 #include "node/proof/bill.h"
+#include "node/proof/disposition.h"
 #include "node/questions/report/json.h"
 #include "tools/decentctl/base/screen.h"
 #include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/view/recent_words.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {
@@ -23,7 +25,7 @@ struct Rate {
 };
 constexpr Rate kRates[] = {{"won", "won", "answers"},
                            {"none agreed", "alone", "answers"},
-                           {"another won", "overruled", "answers"},
+                           {"did not win", "overruled", "answers"},
                            {"check won", "check_won", "check_answers"},
                            {"check: none agreed", "check_alone", "check_answers"},
                            {"objected", "objected", "sheets"},
@@ -79,6 +81,63 @@ std::string Tokens(const Json& row) {
   return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
 }
 
+std::string NoteOnFormerRows(const Json& rows) {
+  const auto is_former = [](const Json& row) { return ValueAt(row, {"current"}) != true; };
+  return std::any_of(rows.begin(), rows.end(), is_former) ? "* an earlier model or member\n" : "";
+}
+
+std::string Score(const Json& row) {
+  const Json& score = ValueAt(row, {"score"});
+  return score.is_number() ? absl::StrFormat("%.1f", score.get<double>()) : "-";
+}
+
+std::string Outvoted(const Json& row) {
+  const uint64_t compared = Number(row, "compared");
+  return compared == 0 ? "-" : Concat(Number(row, "outvoted"), " of ", compared);
+}
+
+// What an operator needs to choose between the models.
+std::string ShortTable(const Json& rows, size_t width) {
+  std::vector<TextTable::Column> columns = {{kTitleOfMember}};
+  for (const char* title : {"score", "best", "outvoted", "missing", "time", "cost"}) {
+    columns.push_back({title, TextTable::Align::kRight});
+  }
+  TextTable table(columns);
+  for (const Json& row : rows) {
+    table.Add({Label(row, 30), Score(row), Share(row, "won", "answers"), Outvoted(row),
+               Share(row, "missing", "rounds"), Time(row, "mean_answer_ms"),
+               Money(row, IsPlanModel(TextAt(row, {"model"})))});
+  }
+  return table.Folded(0, width) + NoteOnFormerRows(rows);
+}
+
+// The label of the member's present answer model. The period can have no round of it.
+std::string LabelOfNamed(const Json& rows, const std::string& member) {
+  const auto row = std::find_if(rows.begin(), rows.end(), [&](const Json& one) {
+    return TextAt(one, {"member"}) == member && ValueAt(one, {"current"}) == true &&
+           Number(one, "compared") > 0;
+  });
+  return row == rows.end() ? PrintableLine(member) : Label(*row, 48);
+}
+
+std::string Findings(const Json& reply, size_t width, const Invocation& invocation) {
+  std::string text;
+  for (const Json& one : ItemsAt(reply, {"named"})) {
+    const auto recent = FromJson<RecentComparisons>(ValueAt(one, {"recent"}));
+    if (!recent.ok()) continue;
+    const std::string label = LabelOfNamed(ItemsAt(reply, {"data"}), TextAt(one, {"member"}));
+    Append(text, Paragraph(width, Concat(label, " ", OutvotedInWords(*recent), "."), "!  "),
+           "   Read the latest: ", CommandForOutvoted(*recent, invocation), "\n");
+  }
+  uint64_t withheld = 0;
+  for (const Disposition cause : kWithheldDispositions) {
+    withheld += Number(ValueAt(reply, {"withheld"}), CauseOfWithholding(cause));
+  }
+  if (withheld == 0) return text;
+  return Concat(text, withheld, " of ", FormatCount(Number(reply, "answers"), "answer"),
+                withheld == 1 ? " was" : " were", " withheld.\n");
+}
+
 std::string Costs(const Json& rows, size_t width) {
   constexpr auto kRight = TextTable::Align::kRight;
   TextTable costs({{kTitleOfMember},
@@ -86,13 +145,11 @@ std::string Costs(const Json& rows, size_t width) {
                    {"time", kRight},
                    {"tokens", kRight},
                    {"cost", kRight}});
-  bool former = false;
   for (const Json& row : rows) {
-    former |= ValueAt(row, {"current"}) != true;
     costs.Add({Label(row, 34), Concat(Number(row, "rounds")), Time(row, "mean_answer_ms"),
                Tokens(row), Money(row, IsPlanModel(TextAt(row, {"model"})))});
   }
-  return Concat(costs.Folded(0, width), former ? "* an earlier model or member\n" : "");
+  return costs.Folded(0, width) + NoteOnFormerRows(rows);
 }
 
 std::vector<const Rate*> RatesOf(const Json& rows) {
@@ -110,7 +167,9 @@ std::string Tables(const Json& rows, const Screen& screen) {
   const std::vector<const Rate*> rates = RatesOf(rows);
   std::vector<TextTable::Column> columns = {{kTitleOfMember}};
   for (const Rate* rate : rates) columns.push_back({rate->title, TextTable::Align::kRight});
-  columns.push_back({kTitleOfChanged, TextTable::Align::kRight});
+  for (const char* title : {kTitleOfChanged, "score", "outvoted"}) {
+    columns.push_back({title, TextTable::Align::kRight});
+  }
   TextTable results(columns);
   for (const Json& row : rows) {
     std::vector<std::string> cells = {Label(row, 27)};
@@ -119,7 +178,7 @@ std::string Tables(const Json& rows, const Screen& screen) {
       const uint64_t base = Number(row, rate->base);
       if (base > 0) Append(cells.back(), " of ", base);
     }
-    cells.push_back(Concat(Number(row, "changed")));
+    cells.insert(cells.end(), {Concat(Number(row, "changed")), Score(row), Outvoted(row)});
     results.Add(cells);
   }
   return Concat(results.Folded(0, screen.width), "\n", Costs(rows, screen.width));
@@ -168,7 +227,7 @@ std::string ModelCostsText(const nlohmann::ordered_json& reply, const Screen& sc
   return rows.empty() ? "" : members_view::Costs(rows, screen.width);
 }
 
-std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
+std::string MembersText(const nlohmann::ordered_json& reply, bool details, const Screen& screen,
                         const Invocation& invocation) {
   using members_view::Number, members_view::Omissions, members_view::Paragraph;
   const Json& rows = ItemsAt(reply, {"data"});
@@ -187,8 +246,13 @@ std::string MembersText(const nlohmann::ordered_json& reply, const Screen& scree
                             Omissions(reply, width, invocation));
   // The total comes last, where a terminal still shows it.
   const std::string total = members_view::Total(reply, width);
-  if (rows.empty()) return text + total;
-  Append(text, "\n", members_view::Tables(rows, screen), "\n");
+  const std::string findings = members_view::Findings(reply, width, invocation);
+  if (rows.empty()) return text + findings + total;
+  if (!details) {
+    return Concat(text, "\n", members_view::ShortTable(rows, screen.width), findings, total,
+                  "More columns, and their meaning: add --details\n");
+  }
+  Append(text, "\n", members_view::Tables(rows, screen), findings, "\n");
   const auto define = [&](const char* title, const char* field) {
     text +=
         Paragraph(width, TextAt(reply, {"definitions", field}), absl::StrFormat("%-20s", title));
@@ -197,7 +261,8 @@ std::string MembersText(const nlohmann::ordered_json& reply, const Screen& scree
     define(rate->title, rate->field);
   }
   define(members_view::kTitleOfChanged, "changed");
-  for (const char* column : {"rounds", "time", "cost"}) define(column, column);
+  for (const char* column : {"score", "outvoted", "rounds", "time", "cost"}) define(column, column);
+  text += Paragraph(width, "The short table's name of \"won\".", absl::StrFormat("%-20s", "best"));
   return Concat(text, "\n", Paragraph(width, TextAt(reply, {"caution"})), total);
 }
 

@@ -10,7 +10,7 @@
 namespace decentd {
 
 // `reply`: of GET /v1/members, untrusted.
-std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
+std::string MembersText(const nlohmann::ordered_json& reply, bool details, const Screen& screen,
                         const Invocation& invocation);
 
 // Only each model's rounds, tokens and cost. Empty without rounds.

@@ -230,6 +230,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
     }
     if (roster.ok()) AddFindings(doctor::CheckRoles(*status, *roster), &findings);
     AddFindings(doctor::CheckMembers(*status, invocation, names, of_up), &findings);
+    AddFindings(doctor::CheckRecentRounds(*status, invocation, names), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
     AddFindings(CheckHistory(node->ListRewrittenLogs(), invocation), &findings);
   }

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/member_problems.h"
+#include "tools/decentctl/view/recent_words.h"
 
 namespace decentd::doctor {
 namespace {
@@ -115,6 +116,23 @@ Findings CheckRoles(const NodeStatus& status, const Roster& roster) {
                       roster.minimum(phase), " needed (rejected by their providers: ",
                       absl::StrJoin(rejected, ", "), ")"),
          "repair these members; the finding ends with their next successful call"});
+  }
+  return findings;
+}
+
+Findings CheckRecentRounds(const NodeStatus& status, const Invocation& invocation,
+                           const MemberNames& names) {
+  Findings findings;
+  for (const MemberPace& member : status.members) {
+    if (!member.recent.named) continue;
+    findings.push_back({State::kWarning, absl::StrCat("member ", names.WithName(member.name)),
+                        "it " + OutvotedInWords(member.recent),
+                        absl::StrCat("see '", CommandForOutvoted(member.recent, invocation),
+                                     "'; if its answers are wrong, replace its model")});
+  }
+  if (status.recent.mostly_withheld) {
+    findings.push_back({State::kWarning, "answers", WithheldInWords(status.recent),
+                        absl::StrCat("compare the models with '", invocation.Advised("members"), "'")});
   }
   return findings;
 }

@@ -21,6 +21,9 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
 // Fails for each role whose running members are too few without those that their providers reject
 // permanently.
 Findings CheckRoles(const NodeStatus& status, const Roster& roster);
+// Warns about each member that was mostly outvoted, and if most answers were withheld.
+Findings CheckRecentRounds(const NodeStatus& status, const Invocation& invocation,
+                           const MemberNames& names);
 // Whether a question has waited for members for a long time.
 Findings CheckOldestRound(const NodeStatus& status, absl::Time now);
 

@@ -23,6 +23,7 @@
 #include "tools/decentctl/view/member_containers.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/member_problems.h"
+#include "tools/decentctl/view/recent_words.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {
@@ -323,6 +324,22 @@ void ShowProblemsOfMembers(const Context& context, const std::vector<NodeStatus>
   }
 }
 
+// All honest nodes derive the same from the stored rounds, so one of them suffices.
+void ShowRecentRounds(const Context& context, const NodeStatus& s, const OnlineSetup& setup) {
+  const MemberNames names(setup.TrustedFor(s.cluster_id));
+  for (const MemberPace& member : s.members) {
+    if (!member.recent.named) continue;
+    context.out << context.screen.Entry(
+        "Outvoted   ",
+        Concat(PrintableLine(names.WithName(member.name)), " ", OutvotedInWords(member.recent),
+               "; see '", CommandForOutvoted(member.recent, context.invocation), "'"));
+  }
+  if (!s.recent.mostly_withheld) return;
+  context.out << context.screen.Entry(
+      "Withheld   ",
+      Concat(WithheldInWords(s.recent), "; see '", context.invocation.Advised("members"), "'"));
+}
+
 void ShowOlderNodes(const Context& context, const std::vector<NodeStatus>& reached,
                     const OnlineSetup& setup) {
   std::map<std::string, std::vector<std::string>> names;  // by problem
@@ -437,6 +454,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     context.out << DumpJson(json);
   } else {
     ShowProblemsOfMembers(context, reached, setup, /*brief=*/one_table);
+    if (!reached.empty()) ShowRecentRounds(context, reached.front(), setup);
     ShowOlderNodes(context, reached, setup);
     if (!one_table && !folder.empty() && !reached.empty()) {
       context.out << "  folder     " << PrintableLine(folder) << "\n";
