@@ -46,6 +46,7 @@ TestCluster ThreeModels() {
 RoundPlan Plan(const TestCluster& cluster, std::string_view answers,
                const std::vector<uint32_t>& points, int number = 0) {
   RoundPlan plan{cluster.MakeQuery(Concat("Question ", number))};
+  plan.has_claims = cluster.roster().Allows(Feature::kClaims);
   for (int node = 0; node < std::ssize(answers); ++node) {
     const std::string letter(answers.substr(node, 1));
     if (letter == "-") continue;
@@ -99,6 +100,20 @@ TEST(MembersTally, TheOnlyAuthorOfTheWinnerChangesTheResult) {
   EXPECT_EQ(round[kWon], "1000");
   EXPECT_EQ(round[kWonAlone], "1000");
   EXPECT_EQ(round[kChanged], "1000");
+}
+
+TEST(MembersTally, AnAnswerWithAVetoIsNoWinWhoeverHasAsked) {
+  const TestCluster cluster = ThreeModels();
+  RoundPlan plan = Plan(cluster, "aab", {12, 12, 19});
+  for (const char* mark : {"", "veto"}) {
+    plan.query.nonce.replace(0, std::string_view(mark).size(), mark);
+    const Counted round(cluster, plan);
+    EXPECT_EQ(round.tally.disposition, Disposition::kOutnumbered);
+    EXPECT_EQ(round[kWon], "000-");
+    EXPECT_EQ(round[kOutvoted], "001-");
+    EXPECT_EQ(round[kCompared], "111-");
+    EXPECT_EQ(DeliveryOf(round.proof).refused.has_value(), *mark != '\0');
+  }
 }
 
 TEST(MembersTally, EachAuthorOfAFinalResultChangesIt) {
@@ -268,8 +283,9 @@ TEST(MembersTally, RandomRoundsKeepTheInvariants) {
     EXPECT_EQ(DecodeTally(bytes), round.tally);
     EXPECT_FALSE(DecodeTally(bytes.substr(0, below(bytes.size()))));
     if (!round.proof.aggregate) continue;
-    const Delivery delivery = DeliveryOf(round.proof);
-    const bool withheld = delivery.ending == Delivery::Ending::kWithheld;
+    const bool withheld = DeliveryOf(round.proof).ending == Delivery::Ending::kWithheld ||
+                          VetoOf(round.proof) != Veto::kNone;
+    EXPECT_EQ(IsWithheld(round.tally.disposition), withheld);
     const char winner =
         answers[round.proof.input->answers[round.proof.aggregate->ranking[0]].author.value];
     const bool calls = answers.find_first_of("AB") != std::string::npos;
@@ -305,7 +321,7 @@ class MembersSums : public ::testing::Test {
       out.counts[kCostMicroUsd] = model.empty() ? 0 : micro_usd;
       return out;
     };
-    table_.AddRound(unix_ms, {Tally::Ending::kDecided,
+    table_.AddRound(unix_ms, {}, {Tally::Ending::kDecided,
                               {{"node-0", part(answers, cost), part(judges, cost)},
                                {"node-1", part("steady", 1), part("steady", 1)}}});
   }
@@ -362,7 +378,7 @@ TEST_F(MembersSums, ImplausibleUsageIsUnknown) {
   plan.answers[0].usage = {100, 20, 3000, 1500};
   plan.answers[1].usage = {~uint64_t{0}, ~uint64_t{0}, ~uint64_t{0}, ~uint64_t{0}};
   plan.sheet_usage = {7, 2, 500, 40};
-  table_.AddRound(kNow, Counted(cluster, plan).tally);
+  table_.AddRound(kNow, {}, Counted(cluster, plan).tally);
   const auto usage = [&](size_t row) {
     std::string text;
     for (const char* field : {"prompt_tokens", "completion_tokens", "cost_usd", "unpriced_calls",

@@ -27,15 +27,19 @@ class MembersPage(BrowserTest):
     @staticmethod
     def cell(page, model, label):
         row = page.get_by_role("row").filter(has=page.get_by_role("rowheader", name=model))
-        return row.locator(f"[data-label='{label}']").inner_text().split("\n")
+        return row.locator(f"[data-label='{label}']").first.inner_text().split("\n")
 
     def test_the_table_shows_the_planted_members(self):
         page = self.open("/#/members")
+        self.assertEqual(self.cell(page, "fake-0", "Score"), ["12.7"])
+        self.assertEqual(self.cell(page, "fake-0", "Best"), ["100 %", "3 of 3"])
+        self.assertEqual(self.cell(page, "fake-3", "Outvoted"), ["100 %", "3 of 3"])
+        page.get_by_text("Details").click()
         self.assertEqual(self.cell(page, "fake-0", "Its result won"), ["100 %", "3 of 3"])
         self.assertEqual(self.cell(page, "fake-0", "Decided the result"), ["0 %", "0 of 3"])
         self.assertEqual(self.cell(page, "fake-1", "Rounds"), ["2"])
         self.assertEqual(self.cell(page, "fake-2", "Objected"), ["100 %", "3 of 3"])
-        self.assertEqual(self.cell(page, "fake-3", "Another result won"), ["100 %", "3 of 3"])
+        self.assertEqual(self.cell(page, "fake-3", "Did not win"), ["100 %", "3 of 3"])
         self.assertEqual(self.cell(page, "erin", "Missing"), ["100 %", "3 of 3"])
         reply = self.cluster.call("GET", "/v1/members")[2]
         text = page.get_by_role("main").inner_text()
@@ -57,10 +61,29 @@ class MembersPage(BrowserTest):
         reply["data"][0] |= {"check_answers": 20, "check_won": 1, "check_alone": 19}
         page.route("**/v1/members", lambda route: route.fulfill(json=reply))
         page.get_by_role("link", name="Members").click()
+        page.get_by_text("Details").click()
         checks = page.get_by_role("table", name="Models in checks").get_by_role("cell")
         won, alone = checks.first, checks.last
         self.assertEqual(won.inner_text().split("\n"), ["5 %", "1 of 20"])
         self.assertEqual(alone.inner_text().split("\n"), ["95 %", "19 of 20"])
+
+    def test_both_pages_show_a_named_member_and_the_withheld_answers(self):
+        page = self.open("/#/verify")
+        recent = {"compared": 20, "outvoted": 16, "named": True, "latest_round": "ab" * 32}
+        members = self.cluster.call("GET", "/v1/members")[2]
+        members |= {"named": [{"member": "dave", "recent": recent}], "withheld": {"objection": 2}}
+        nodes = self.cluster.call("GET", "/v1/nodes")[2]
+        nodes["node"]["members"][planted.WRONG]["recent"] = recent
+        nodes["node"]["recent"] = {"answers": 20, "withheld": 11, "mostly_withheld": True}
+        page.route("**/v1/members", lambda route: route.fulfill(json=members))
+        page.route("**/v1/nodes", lambda route: route.fulfill(json=nodes))
+        for name, withheld in ("Members", "[data-withheld='2']"), ("Nodes", "[data-problem=withheld]"):
+            page.get_by_role("link", name=name, exact=True).click()
+            page.locator(withheld).wait_for()
+            line = page.locator("[data-named='dave']")
+            self.assertRegex(line.inner_text(), "(?s)fake-3.*16.*20")
+            self.assertEqual(line.get_by_role("link").get_attribute("href"), "#/rounds/" + "ab" * 32)
+            page.screenshot(path=PagesTest.screenshots() / f"named-{name}.png", full_page=True)
 
     def test_a_phone_has_one_row_of_navigation(self):
         page = self.open("/#/members", viewport={"width": 360, "height": 800})
@@ -82,7 +105,7 @@ class MembersPage(BrowserTest):
         page.locator(".notice.live").wait_for(state="detached")
 
     def assert_fits(self, page, name):
-        page.get_by_role("rowheader", name="fake-0").wait_for()
+        page.get_by_role("rowheader", name="fake-0").first.wait_for()
         page.screenshot(path=PagesTest.screenshots() / f"members-{name}.png", full_page=True)
         overflows = """[...document.querySelectorAll('html, .table-box')]
             .some((box) => box.scrollWidth > box.clientWidth)"""
@@ -111,6 +134,9 @@ class MembersPage(BrowserTest):
         for width in (390, 1280):
             page.set_viewport_size({"width": width, "height": 800})
             self.assert_fits(page, f"{width}-full")
+            page.get_by_text("Details").click()
+            self.assert_fits(page, f"{width}-full-details")
+            page.get_by_text("Details").click()
 
 
 if __name__ == "__main__":

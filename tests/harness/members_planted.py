@@ -26,7 +26,10 @@ class Planted(FakeModel):
         return {"role": "assistant", "content": "It is 41." if node == WRONG else "It is 42."}
 
     def verdict_of(self, node, schema, prompt):
-        return verdict(schema, prompt, lambda text: 2 if node == OBJECTING or "41." in text else 18)
+        def points(text):
+            return 2 if node == OBJECTING or "41." in text else 18
+
+        return verdict(schema, prompt, points, lambda text: text[-3:-1])
 
 
 def council(models):

@@ -36,6 +36,9 @@ tests:
       - {series: 'decentd_model_call_duration_seconds_count{instance="alice", model="answer", backend="openai", outcome="timed_out"}', values: 0+1x600}
       - {series: 'decentd_store_failed_writes_total{instance="alice"}', values: 3x600}
       - {series: 'decentd_spending_today_refusals{instance="alice", sponsor="dave"}', values: 0x600}
+      - {series: 'decentd_member_outvoted_rounds{instance="alice", node="dave"}', values: 13x600}
+      - {series: 'decentd_member_named{instance="alice", node="dave"}', values: 0x600}
+      - {series: 'decentd_answers_mostly_withheld{instance="alice"}', values: 0x600}
       - {series: 'decentd_store_sync_duration_seconds_bucket{instance="alice", le="0.01"}', values: 0+60x600}
       - {series: 'decentd_store_sync_duration_seconds_bucket{instance="alice", le="+Inf"}', values: 0+60x600}
       - {series: 'decentd_store_bytes{instance="alice"}', values: 2000000000+1000x600}
@@ -59,6 +62,8 @@ tests:
       - {eval_time: 595m, alertname: DecentdRoundsFailing}
       - {eval_time: 595m, alertname: DecentdModelFailing}
       - {eval_time: 595m, alertname: DecentdDiskRefuses}
+      - {eval_time: 595m, alertname: DecentdMemberOutvoted}
+      - {eval_time: 595m, alertname: DecentdAnswersWithheld}
       - {eval_time: 595m, alertname: DecentdOverBudget}
       - {eval_time: 300m, alertname: DecentdProposalWaits}
       - {eval_time: 595m, alertname: DecentdDiskSlow}
@@ -111,6 +116,9 @@ tests:
       - {series: 'decentd_model_call_duration_seconds_count{instance="alice", model="judge", backend="exec", outcome="unusable"}', values: 0+1x600}
       - {series: 'decentd_store_failed_writes_total{instance="alice"}', values: 0x298 1x302}
       - {series: 'decentd_spending_today_refusals{instance="alice", sponsor="dave"}', values: 0x298 2x302}
+      - {series: 'decentd_member_outvoted_rounds{instance="alice", node="dave"}', values: 14x600}
+      - {series: 'decentd_member_named{instance="alice", node="dave"}', values: 1x600}
+      - {series: 'decentd_answers_mostly_withheld{instance="alice"}', values: 1x600}
       - {series: 'decentd_store_sync_duration_seconds_bucket{instance="alice", le="0.25"}', values: 0+40x600}
       - {series: 'decentd_store_sync_duration_seconds_bucket{instance="alice", le="1"}', values: 0+60x600}
       - {series: 'decentd_store_sync_duration_seconds_bucket{instance="alice", le="+Inf"}', values: 0+60x600}
@@ -183,6 +191,14 @@ tests:
         alertname: DecentdModelFailing
         exp_alerts:
           - exp_labels: {backend: exec, instance: alice, model: judge, severity: ticket}
+      - eval_time: 300m
+        alertname: DecentdMemberOutvoted
+        exp_alerts:
+          - exp_labels: {instance: alice, node: dave, severity: ticket}
+      - eval_time: 300m
+        alertname: DecentdAnswersWithheld
+        exp_alerts:
+          - exp_labels: {instance: alice, severity: ticket}
       - eval_time: 300m
         alertname: DecentdOverBudget
         exp_alerts:

@@ -26,6 +26,7 @@ struct RoundPlan {
   // By judge; the default is "model-N".
   std::map<int, std::string> judge_models{};
   Usage sheet_usage{};
+  bool has_claims = false;  // each judge notes each answer's text as its result
 };
 
 inline RoundId RoundOf(const RoundPlan& plan) { return {Sha256(EncodeBody(plan.query))}; }
@@ -87,6 +88,7 @@ class PlannedRound {
       const size_t at =
           IsCandidate(slot.author) ? CandidatePosition(slot.author) : slot.author.value;
       sheet.entries.push_back(entry(slot.author, points->second.at(at)));
+      if (plan_.has_claims) sheet.entries.back().claim = slot.payload->text;
     }
     if (plan_.query.parent) sheet.parent_winner = entry({}, points->second.back());
     return &sheet;

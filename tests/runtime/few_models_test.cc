@@ -103,7 +103,7 @@ TEST_F(ThreeModels, EqualCallsNeedNoJudgeAndCarryNoTextOfASingleMember) {
     const CheckedBundle proof = Ask();
     EXPECT_TRUE(proof.verdict.unjudged());
     EXPECT_EQ(DeliveredAnswer(proof).text, "");
-    EXPECT_EQ(WhyWithheld(proof), "");
+    EXPECT_EQ(DeliveryOf(proof).cause, "");
     EXPECT_FALSE(PassesGate(proof, 0, 0));
   }
   answers_[1] = answers_[0];

@@ -63,10 +63,10 @@ class Members(unittest.TestCase):
         )
         self.assertGreater(reply["data"][0]["prompt_tokens"], 0)
 
-        text = decentctl("members", *cluster.at()).stdout
+        text = decentctl("members", "--details", *cluster.at()).stdout
         self.assertNotIn("\u202e", text)
         shares = re.sub(r" of \d+", "", text)
-        self.assertRegex(shares, r"(?m)^fake-2 \(carol\) +100% +0% +0% +100% +0% +0$")
+        self.assertRegex(shares, r"(?m)^fake-2 \(carol\) +100% +0% +0% +100% +0% +0 +18.0 +0$")
         self.assertIn(reply["caution"], " ".join(text.split()))
 
         # A node counts a round that it has fetched from its peers.
