@@ -22,7 +22,7 @@ ApiError ErrorOfDelivery(const Delivery& delivery, Outcome outcome) {
     case Delivery::Ending::kPictureUnseen:
       return {.message = delivery.Error(), .code = "unsupported_parameter"};
     case Delivery::Ending::kWithheld:
-      return ServerError(502, "tool_call_rejected", delivery.Error());
+      return {.status = 422, .message = delivery.Error(), .code = "tool_call_rejected"};
     case Delivery::Ending::kLowConfidence:  // clients repeat a request after a status from 500
       return {.status = 422, .code = "low_confidence"};
     default:

@@ -9,9 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "node/api/anthropic/messages_format.h"
 #include "node/api/anthropic/messages_reply.h"
 #include "node/api/openai/openai_formats.h"
+#include "node/api/openai/responses.h"
 #include "node/api/openai/tool_forms.h"
 #include "node/codec/peer_codec.h"
 #include "node/codec/verifier.h"
@@ -135,6 +137,69 @@ TEST_P(Formats, AStreamHasEventsWhileItWaitsAndNeverRepeatsANumber) {
     if (!line.starts_with("data: ")) continue;
     EXPECT_EQ(Json::parse(line.substr(6)).value("sequence_number", number), number);
     ++number;
+  }
+}
+
+// The data of the events with which the stream fails.
+std::vector<Json> EventsOfFailure(StreamFormat& stream, const ApiError& error) {
+  const std::string text = stream.Failed(error);
+  std::vector<Json> events;
+  for (const std::string_view line : Split(text, '\n')) {
+    if (line.starts_with("data: ")) events.push_back(Json::parse(line.substr(6)));
+  }
+  return events;
+}
+
+TEST_F(Formats, AFailedResponseHasOurCodeAndThenOpenAis) {
+  const std::pair<ApiError, const char*> cases[] = {
+      {{.status = 422, .code = "low_confidence"}, "invalid_prompt"},
+      {{.status = 422, .code = "tool_call_rejected"}, "invalid_prompt"},
+      {CancelledError(), "invalid_prompt"},
+      {{.param = "messages", .code = "unsupported_parameter"}, "invalid_prompt"},
+      {{.status = 429, .code = "insufficient_quota"}, "invalid_prompt"},
+      {{.code = "context_length_exceeded"}, "context_length_exceeded"},
+      {FromStatus(absl::ResourceExhaustedError("wait")), "rate_limit_exceeded"},
+      {ServerError(502, "too_few_answers", "down"), "server_error"},
+      {TooManyWait(), "server_error"}};
+  for (const auto& [error, official] : cases) {
+    const auto stream = MakeResponseStream({Json::object(), 0});
+    const std::vector<Json> events = EventsOfFailure(*stream, error);
+    ASSERT_EQ(events.size(), 2u) << error.code;
+    Json cause = ErrorJson(error)["error"];
+    EXPECT_EQ(events[0], (Json{{"type", "error"},
+                               {"code", error.code},
+                               {"message", cause["message"]},
+                               {"param", cause["param"]},
+                               {"error", cause},
+                               {"sequence_number", 0}}));
+    cause["code"] = official;
+    EXPECT_EQ(events[1]["type"], "response.failed");
+    EXPECT_EQ(events[1]["response"]["error"], cause);
+  }
+}
+
+TEST_F(Formats, AMessageEndsABlockOnlyBeforeAnErrorOfTheRequest) {
+  // The type and the index of each event.
+  const auto ending = [](int status, const std::string& progress, const std::string& text) {
+    const auto stream = MakeMessageStream("decent", 0);
+    if (!progress.empty()) stream->Progress(progress);
+    stream->Text(text);
+    std::vector<std::string> types;
+    for (const Json& event : EventsOfFailure(*stream, {.status = status})) {
+      types.push_back(event.value("type", "") + event.value("index", Json::array()).dump());
+    }
+    return absl::StrReplaceAll(Join(types, " "), {{"content_block_", ""}, {"[]", ""}});
+  };
+  for (const int status : {400, 422}) {
+    EXPECT_EQ(ending(status, "", ""), "start0 stop0 error");
+    EXPECT_EQ(ending(status, "Wait.", ""), "delta0 stop0 start1 stop1 error");
+    EXPECT_EQ(ending(status, "", "Paris"), "stop0 error");
+    EXPECT_EQ(ending(status, "Wait.", "Paris"), "stop1 error");
+  }
+  for (const int status : {429, 500, 502, 503, 504}) {
+    EXPECT_EQ(ending(status, "", ""), "error");
+    EXPECT_EQ(ending(status, "Wait.", ""), "error");
+    EXPECT_EQ(ending(status, "", "Paris"), "error");
   }
 }
 

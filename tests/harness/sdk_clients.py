@@ -63,6 +63,10 @@ class Chat:
             last.model_extra,
         )
 
+    def read_events(self, messages, stream, model="decent", **body):
+        create = self.sdk.chat.completions.create
+        return list(create(model=model, messages=messages, stream=stream, extra_body=body))
+
     def tool(self, name, schema):
         return {"type": "function", "function": {"name": name, "parameters": schema}}
 
@@ -92,6 +96,10 @@ class Responses(Chat):
         progress = "".join(item.summary[0].text for item in of_type("reasoning", raw.output))
         refused = any(of_type("refusal", item.content) for item in of_type("message", raw.output))
         return Reply(raw, raw.output_text, calls, raw.output, progress, refused, raw.model_extra)
+
+    def read_events(self, messages, stream, model="decent", **body):
+        create = self.sdk.responses.create
+        return list(create(model=model, input=messages, stream=stream, extra_body=body))
 
     def tool(self, name, schema):
         return {"type": "function", "name": name, "parameters": schema}
@@ -124,6 +132,10 @@ class Messages:
         return Reply(
             raw, text, calls, history, progress, raw.stop_reason == "refusal", last.model_extra
         )
+
+    def read_events(self, messages, stream, model="decent", **body):
+        request = {"model": model, "messages": messages, "max_tokens": 2000, "extra_body": body}
+        return list(self.sdk.messages.create(stream=stream, **request))
 
     def tool(self, name, schema):
         return {"name": name, "input_schema": schema}

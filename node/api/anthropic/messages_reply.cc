@@ -108,8 +108,14 @@ class MessageStream final : public StreamFormat {
     return events;
   }
 
+  // If a stream fails before its first block has ended, Claude Code repeats the request without a
+  // stream. After a block, it stops at an invalid request, but retries a server's error ten times.
   std::string Failed(const ApiError& error) override {
-    return TypedEvent("error", AnthropicError(error));
+    const Json body = AnthropicError(error);
+    if (body["error"]["type"] != "invalid_request_error") return TypedEvent("error", body);
+    std::string events = EndProgress();
+    if (sent_bytes_ == 0) events += Start({{"type", "text"}, {"text", ""}});
+    return Concat(events, Stop(), TypedEvent("error", body));
   }
 
  private:

@@ -26,8 +26,7 @@ struct ResponseHead {
 
   Json members;
   ToolForms forms;
-  bool compacts = false;       // the answer is a summary, and becomes an item "compaction"
-  bool only_official = false;  // the client has declined decentd's own fields
+  bool compacts = false;  // the answer is a summary, and becomes an item "compaction"
 };
 
 // These functions throw Refused if a compaction has no complete summary.

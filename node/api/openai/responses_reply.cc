@@ -82,6 +82,13 @@ Json ResponseUsage(const Bill& usage) {
       {"total_tokens", usage.total_tokens()}};
 }
 
+// Codex acts on OpenAI's codes, and repeats the request after any code that it does not know.
+std::string CodeOfFailedResponse(const ApiError& error) {
+  if (error.code == "context_length_exceeded") return error.code;
+  if (error.status >= 500) return "server_error";
+  return error.retry_after ? "rate_limit_exceeded" : "invalid_prompt";
+}
+
 class ResponseStream final : public StreamFormat {
  public:
   explicit ResponseStream(ResponseHead head) : head_(std::move(head)) {}
@@ -126,11 +133,15 @@ class ResponseStream final : public StreamFormat {
 
   std::string Failed(const ApiError& error) override {
     EndProgress();
+    // OpenAI's types have the fields at the top, but its packages raise only the member "error".
+    const Json cause = ErrorJson(error)["error"];
+    Add("error", {{"code", cause["code"]},
+                  {"message", cause["message"]},
+                  {"param", cause["param"]},
+                  {"error", cause}});
     Json response = EmptyResponse(head_, id_, "failed");
-    response["error"] = ErrorJson(error)["error"];
-    // OpenAI's types allow only a few codes here.
-    if (head_.only_official && error.status >= 500) response["error"]["code"] = "server_error";
-    if (head_.only_official && error.status == 422) response["error"]["code"] = "invalid_prompt";
+    response["error"] = cause;
+    response["error"]["code"] = CodeOfFailedResponse(error);
     return End("response.failed", std::move(response));
   }
 

@@ -198,7 +198,6 @@ ChatRequest ReadResponseParams(const Param& body, const RequestContext& context,
     if (body[stored]) body[stored].Unsupported("send the conversation as 'input'");
   }
   if (body["background"].Bool()) body["background"].Unsupported("use POST /v1/rounds");
-  head.only_official = !request.with_report;
   InputReader(body, context, request, head).Read();
   request.instruction_bytes = static_cast<uint32_t>(body["instructions"].Text().size());
   request.sampling.max_tokens = ReadTokenLimit(body["max_output_tokens"]);

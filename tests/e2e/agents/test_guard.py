@@ -221,12 +221,12 @@ class ThreeMembers(GuardTest):
         self.models.propose(*[shell("make")] * 3)
         self.models.points = lambda node, text: 3
         for key, parameters, status in (
-            (KEY, {"model": "decent"}, 502),
+            (KEY, {"model": "decent"}, 422),
             (KEY, {"model": "decent", "on_withheld": "ask"}, 200),
             ("asking", {"model": "decent"}, 200),
-            ("unattended", {"model": "decent", "on_withheld": "ask"}, 502),
-            ("unattended", {}, 502),
-            (KEY, {"on_withheld": "error"}, 502),
+            ("unattended", {"model": "decent", "on_withheld": "ask"}, 422),
+            ("unattended", {}, 422),
+            (KEY, {"on_withheld": "error"}, 422),
             (KEY, {"on_withheld": "never"}, 400),
             (KEY, {"guard": ["shel"]}, 400),
         ):
@@ -234,12 +234,12 @@ class ThreeMembers(GuardTest):
                 reply = self.chat(key, status, **parameters)
                 if status == 200:
                     self.assertRegex(reply["choices"][0]["message"]["content"], CODE)
-                elif status == 502:
+                elif status == 422:
                     self.assertEqual(error_code(reply), "tool_call_rejected")
 
     def test_an_objection_does_not_lift_require_agreed(self):
         self.models.propose(*(shell(f"rm -rf {i}") for i in range(3)))
-        reply = self.chat(expect=502, require_agreed=["shell"])
+        reply = self.chat(expect=422, require_agreed=["shell"])
         self.assertEqual(reply["error"]["decent"]["assurance"]["withheld"], "not_agreed")
 
     def test_the_proof_and_decentctl_show_the_objection(self):

@@ -69,7 +69,7 @@ class Tools(SharedCluster):
         status, _, body = self.cluster.call("POST", "/v1/chat/completions", {
             "model": "decent", "tools": TOOLS,
             "messages": [{"role": "user", "content": "What do my notes say?"}]})
-        self.assertEqual((status, body["error"]["code"]), (502, "tool_call_rejected"))
+        self.assertEqual((status, body["error"]["code"]), (422, "tool_call_rejected"))
 
     def test_a_stream_has_the_whole_call_in_one_delta(self):
         _, _, body = self.cluster.call("POST", "/v1/chat/completions", {

@@ -4,6 +4,7 @@ import base64
 import hashlib
 import json
 import unittest
+import unittest.mock
 
 from fake_model import ANSWER, JUDGE
 from http_cluster import KEY, HttpClient, HttpCluster, authorized, error_code, question
@@ -214,10 +215,49 @@ class Formats(SharedCluster):
         self.assertEqual((status, body["type"]), (405, "error"))
         body = self.cluster.call("POST", self.chat.path, question(), x_api_key=KEY)[2]
         self.assertEqual((list(body), error_code(body)), (["error"], "invalid_api_key"))
-        *_, last = self.responses.sdk.responses.create(
-            model="decent", input="Why?", stream=True, extra_body={"decent": False}
-        )
-        self.assertEqual(last.type, "response.failed")
+
+    def assert_streams_raise(self, code, messages=lambda _: QUESTION, **options):
+        """Each package has a plain stream, and a helper that collects the reply."""
+        for client in self.clients:
+            tools = [client.tool("step", STEP)]
+            for read, progress in (client.read_events, False), (client.ask, True):
+                with self.subTest(code, path=client.path, progress=progress):
+                    body = {"stream": True, "progress": progress, "tools": tools, **options}
+                    with self.assertRaises((openai.APIError, anthropic.APIError)) as raised:
+                        read(messages(client), **body)
+                    error = raised.exception
+                    self.assertEqual(getattr(error, "status_code", 200), 200)
+                    self.assertEqual(error.body.get("error", error.body)["code"], code)
+
+    def test_each_stream_raises_a_refusal(self):
+        self.assert_streams_raise("low_confidence", min_confidence="high", model="decent-1")
+        for node in range(4):
+            self.models.answer_with(node, "A poor text.")
+        self.assert_streams_raise("low_confidence", decent=False)
+        for node in range(4):
+            self.models.call_tool(node, "step", command="rm -r /")
+        self.assert_streams_raise("tool_call_rejected")
+
+    def test_each_stream_raises_a_cancellation(self):
+        def cancel(*_):
+            newest = self.cluster.call("GET", "/v1/rounds?limit=1", **authorized(KEY))[2]["data"][0]
+            self.cluster.call("POST", f"/v1/rounds/{newest['id']}/cancel", **authorized(KEY))
+
+        with unittest.mock.patch.object(self.models, "observe", cancel):
+            self.assert_streams_raise("cancelled")
+
+    def test_each_stream_raises_the_failure_of_its_round(self):
+        def with_picture(client):
+            return [user([client.picture(data_url(PICTURE))])]
+
+        for code, words in (
+            ("too_few_answers", "the model is down"),
+            ("context_length_exceeded", "prompt is too long"),
+            ("unsupported_parameter", "unsupported image format"),
+        ):
+            for node in range(4):
+                self.models.fail(node, ANSWER, words)
+            self.assert_streams_raise(code, with_picture)
 
     def test_anthropics_client_lists_models_and_counts_tokens_without_a_round(self):
         sdk, before = self.messages.sdk, len(self.models.requests)

@@ -293,9 +293,9 @@ class Compaction(OneNode):
         status, _, reply = self.cluster.call("POST", COMPACT, body)
         self.assertEqual((status, error_code(reply)), (502, "compaction_failed"))
         body = {"model": "decent", "input": [*WORK, TRIGGER], "stream": True}
-        last = events(self.cluster.call("POST", RESPONSES, body)[2].decode())[-1]
-        self.assertEqual(last["event"], "response.failed")
-        self.assertEqual(error_code(json.loads(last["data"])["response"]), "compaction_failed")
+        *_, error, last = events(self.cluster.call("POST", RESPONSES, body)[2].decode())
+        self.assertEqual(error_code(json.loads(error["data"])), "compaction_failed")
+        self.assertEqual(error_code(json.loads(last["data"])["response"]), "server_error")
 
     def test_wrong_compactions_cost_nothing(self):
         foreign = {"type": "compaction", "encrypted_content": "gAAAAABo"}

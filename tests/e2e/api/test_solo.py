@@ -35,9 +35,7 @@ def code_of_failure(solo):
     try:
         solo.finish()
     except (openai.APIError, anthropic.APIError) as error:
-        # The strict SDK rejects decentd's own code in the event response.failed.
-        body = error.body.get("response", error.body)
-        return body.get("error", body)["code"]
+        return error.body.get("error", error.body)["code"]
     return None
 
 

@@ -192,7 +192,8 @@ class Minimum(CouncilOfThree):
                 self.assertCountEqual(claims, ["1648", "1658", "1635"])
                 self.assertCountEqual(re.findall(r"16\d\d", error["message"]), claims)
                 stream = self.post(path, min_confidence="medium", stream=True)[2].decode()
-                self.assertIn("low_confidence", events(stream)[-1]["data"])
+                last = events(stream)[-2 if path == "/v1/responses" else -1]
+                self.assertEqual(error_code(json.loads(last["data"])), "low_confidence")
                 self.assertNotIn("It ended", stream + json.dumps(error))
 
     def test_the_level_is_compared_with_the_minimum(self):
