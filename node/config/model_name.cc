@@ -39,7 +39,7 @@ struct MeantModels {
 };
 using FamilyRecord = std::map<std::string, MeantModels>;
 
-// NOT_FOUND without the file. Up to release 0.12, a line has only the family and the name.
+// NOT_FOUND without the file. A line of an earlier release has only the family and the name.
 absl::StatusOr<FamilyRecord> ReadFamilyRecord(const NodeConfig& config) {
   const absl::StatusOr<std::string> text = ReadTextFile(ModelNamesFile(config));
   if (!text.ok()) return text.status();
