@@ -126,7 +126,6 @@ group_test=(
   clang-format-16 clang-tidy-22 eslint  # tools/lint/run
   libclang-rt-16-dev         # Clang's sanitizers and libFuzzer
   llvm-16                    # names the functions in their reports
-  libuchardet-dev            # the build of the previous release
   systemd                    # systemd-analyze checks the unit; this package does not replace init
   curl openssl               # the commands of the documentation
   golang-go golang-golang-x-mod-dev  # an independent verifier of the history

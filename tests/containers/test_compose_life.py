@@ -26,16 +26,12 @@ class Life(unittest.TestCase):
         self.random, self.numbers = random.Random(SEED), itertools.count(3)
         self.voters, self.rule = NODES, "patience_min: 30s"
 
-    def found_with_roster_version_6(self):
-        self.user.sh(f"docker compose build && {APPLY}")
-        self.user.in_volumes('sed -i "s/^version: 8/version: 6/" council/roster.* nodes/*/roster.*')
+    def found(self):
         self.user.follow("up -d")
 
     def upgrade(self):
         self.user.check_out(PRESENT)
-        self.user.settings["DECENTD_ROSTER_VERSION"] = "6"  # a line that has no effect
         self.user.follow("compose build")
-        self.assertIn("\nversion: 8\n", self.user.roster())
 
     def change_a_model(self):
         number = next(self.numbers)
@@ -140,7 +136,7 @@ class Life(unittest.TestCase):
             self.lose_the_database_of_alice,
         ]
         self.random.shuffle(steps)
-        for step in self.found_with_roster_version_6, self.approve_a_proposal, self.upgrade, *steps:
+        for step in self.found, self.approve_a_proposal, self.upgrade, *steps:
             print(f"DECENTD_E2E_SEED={SEED}: {step.__name__}", flush=True)
             step()
             user.check_service(self.voters)

@@ -68,7 +68,7 @@ class WithoutAlice(WithCompose):
     def test_an_upgrade_publishes_the_nodes_without_the_keys_of_alice(self):
         user = self.started(NEWEST)
         own = docker("exec", user.container("alice"), "decentctl", "access", "add", "dana")
-        for spare in user.other_port, "":  # the former spare node keeps a copy of the keys
+        for spare in user.other_port, "":  # dave serves as the spare node for a while
             user.settings["DECENTD_SPARE_PORT"] = spare
             user.sh(APPLY)
         user.check_out(PRESENT)

@@ -1,6 +1,6 @@
 """Has a conversation in a node's chat, and prints what the browser stores:
 
-stored_chat.py URL merge|check|stop
+stored_chat.py URL merge|check|stop|turns
 """
 
 import json
@@ -8,6 +8,7 @@ import sys
 
 from browser import chromium
 from chats import ASKING, answer, choose, edit, outcome, press, send, wait_until_loaded
+from stored_turns import QUESTION_BY_KIND
 
 QUESTIONS = ["Is this code correct?", "What else?"]
 VERSIONS = ["Fix that.", "Fix it in one line.", "Fix it with a test."]
@@ -72,7 +73,31 @@ def stop_solo(page):
     return {}
 
 
-SCENES = {"merge": merge_and_follow_up, "check": check_solo_and_edit, "stop": stop_solo}
+def level_of(turn):
+    return turn.locator("[data-level]").first.get_attribute("data-level")
+
+
+def each_kind_of_turn(page):
+    """The last answer gets a revision, whose proposal is accepted."""
+    turns, seen = page.locator(".turn"), {}
+    for kind, text in QUESTION_BY_KIND.items():
+        number = turns.count()
+        turn = send(page, text)
+        seen[kind] = {"turn": number, "answer": answer(turn), "level": level_of(turn)}
+    turn.get_by_role("button", name="revise it").click()
+    revision = turns.nth(number + 1)
+    revision.get_by_role("button", name="Accept").click()
+    revision.locator("[data-choice=proposal]").wait_for()
+    page.wait_for_timeout(2_000)  # it stores the choice
+    return seen | {"revision": {"turn": number + 1}}
+
+
+SCENES = {
+    "merge": merge_and_follow_up,
+    "check": check_solo_and_edit,
+    "stop": stop_solo,
+    "turns": each_kind_of_turn,
+}
 
 
 def record(url, scene):

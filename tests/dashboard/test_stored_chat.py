@@ -5,8 +5,9 @@ import unittest
 
 import stored_chat
 import stored_conversations
+import stored_turns
 from browser import BrowserTest
-from chats import answer, outcome, press, send, wait_until_loaded
+from chats import answer, mark, outcome, press, send, wait_until_loaded
 from fake_model import ANSWER, text_of
 from releases import (
     WITH_ALLOWANCES,
@@ -19,8 +20,10 @@ from releases import (
     WITH_RECEIVERS,
     WITH_REVIEWS,
     WITH_ROLES,
+    WITH_VETO,
 )
-from stored_home import restore
+from stored_home import extract, restore
+from up_home import THREE
 
 
 class StoredChat(BrowserTest):
@@ -54,6 +57,31 @@ class StoredChat(BrowserTest):
     def test_ef6f9f7a(self):
         self.open_and_continue(WITH_ALLOWANCES)
 
+    def test_f75fa185(self):
+        self.open_and_continue(WITH_VETO)
+
+    def test_each_kind_of_turn_of_f75fa185_keeps_its_result(self):
+        home = stored_turns.new_home(self)
+        extract(stored_turns.archive_of(WITH_VETO), home, THREE)
+        page, stored = self.open_in(home, "turns.json")
+
+        def turn_of(kind):
+            return page.locator(".turn").nth(stored[kind]["turn"])
+
+        for kind in stored_turns.ANSWERS:
+            with self.subTest(kind):
+                self.assertEqual(answer(turn_of(kind)), stored[kind]["answer"])
+                self.assertEqual(stored_chat.level_of(turn_of(kind)), stored[kind]["level"])
+        self.assertEqual(mark(turn_of("revision")), "valid")
+        turn_of("revision").locator("[data-choice=proposal]").wait_for()
+        self.assertIn(stored_turns.REVISION, turn_of("revision").inner_text())
+
+        answer(send(page, "And then?"))
+        heard = list(map(text_of, home.servers[0].last_question["messages"]))
+        *kept, _ = (stored[kind]["answer"] for kind in stored_turns.ANSWERS)
+        self.assertEqual(heard[::2], [*stored_turns.QUESTION_BY_KIND.values(), "And then?"])
+        self.assertEqual(heard[1::2], [*kept, stored_turns.REVISION])
+
     def test_a_stopped_question_of_023533c3_stays_with_its_member(self):
         self.check_stopped(WITH_ROLES)
 
@@ -62,6 +90,9 @@ class StoredChat(BrowserTest):
 
     def test_a_stopped_question_of_ef6f9f7a_stays_with_its_member(self):
         self.check_stopped(WITH_ALLOWANCES)
+
+    def test_a_stopped_question_of_f75fa185_stays_with_its_member(self):
+        self.check_stopped(WITH_VETO)
 
     def check_stopped(self, release):
         home = stored_conversations.restore(self, release)
@@ -84,6 +115,9 @@ class StoredChat(BrowserTest):
 
     def test_a_solo_of_ef6f9f7a_keeps_its_check_its_versions_and_its_consent(self):
         self.check_solo(WITH_ALLOWANCES)
+
+    def test_a_solo_of_f75fa185_keeps_its_check_its_versions_and_its_consent(self):
+        self.check_solo(WITH_VETO)
 
     def check_solo(self, release):
         home, page, stored = self.open_record(release, "checks.json")

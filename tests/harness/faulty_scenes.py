@@ -46,7 +46,6 @@ STUBS = ["A: def parse(): pass", "B: def parse(): ...  # to do"]
 PROGRAM = "C: def parse(text):\n" + "    rows.append(read_row(text))\n" * 350  # 11 kB
 DERIVATION = "C: " + "The next step follows from the treaty. " * 230 + "So it was 1648."  # 9 kB
 
-# The judges of 0.12 skip the winners of these scenes.
 OF_LONG_ANSWERS = {
     "a program beats two stubs": Scene(
         [*STUBS, PROGRAM], [[15, 15, 20]] * 3, {"carol"}, "medium good_scores"

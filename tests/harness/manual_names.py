@@ -16,11 +16,16 @@ USER_DOCS = [
     *(f"docs/{folder}" for folder in ("start", "use", "operate", "reference")),
     "deploy/monitoring",
 ]
-WITH_OLD_NAMES = ["docs/operate/UPGRADING.md", "docs/reference/OLDER_RELEASES.md"]
+WITH_OLD_NAMES = ["docs/operate/UPGRADING.md"]
 
 
 def newest_changes():
     return (ROOT / "CHANGELOG.md").read_text().split("\n## ")[1]
+
+
+def changes_since(release):
+    """The whole changelog if the release has no section of its own."""
+    return (ROOT / "CHANGELOG.md").read_text().partition(f", commit {release.name}\n")[0]
 
 
 def names_in(text):

@@ -60,9 +60,6 @@ class Node:
     def start(self, *arguments):
         """`arguments`: additional arguments for this start only."""
         assert self.process is None, f"{self.name} is already running"
-        if "/decentd/previous/" in str(self.daemon):  # release 0.12 rejects peers.own
-            config = self.directory / "node.yaml"
-            config.write_text(re.sub(r"(?m)^  own: .*\n", "", config.read_text()))
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
                 [*self.launcher, *capped(self.daemon), "--config", self.directory / "node.yaml",

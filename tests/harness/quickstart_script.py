@@ -13,7 +13,7 @@ from fake_model import FakeModel
 from http_client import get
 from ports import free_base
 from programs import DEAD_PROXY, PATIENCE_SECONDS, ROOT, program
-from releases import NEWEST
+from releases import NEWEST, PRESENT
 from up_home import PORTS, extract_deploy
 
 HTTP_PORTS = (301, 302, 303, 304)  # differences from --port-base
@@ -120,9 +120,9 @@ class Upgrade:
         files = {path: path.read_bytes() for path in self.directory.rglob("*.yaml")}
         options += ["--no-question", "--bin", self.programs]
         self.run_it(*options)
-        self.assertFalse(any(map(runs, pids.values())), "the new daemons replace the old ones")
-        own = re.compile(rb"  own:\n(    - .*\n)+")  # `up` adds this list
-        self.assertEqual({path: own.sub(b"", path.read_bytes()) for path in files}, files)
+        # Only daemons with another version number are replaced.
+        self.assertEqual(set(map(runs, pids.values())), {NEWEST.version() == PRESENT.version()})
+        self.assertEqual({path: path.read_bytes() for path in files}, files)
         self.assertEqual(self.models(), ["fake-0"] * 4)
 
         self.run_it(

@@ -1,6 +1,8 @@
 """Writes what the newest release stores, a small council and home folders, to tests/previous:
 
-tests/previous/build && python3 tests/harness/record_release.py
+tests/previous/build && setsid --wait python3 tests/harness/record_release.py
+
+decentctl keeps a conversation for each session, so no test may run in the recording's session.
 """
 
 import functools
@@ -13,14 +15,16 @@ import unittest
 import stored_answers
 import stored_conversations
 import stored_home
+import stored_local
 import stored_paper
 import stored_roles
 import stored_team
+import stored_turns
 import stored_volumes
 from fake_model import FakeModel
 from interface import interface
 from programs import ROOT
-from releases import NEWEST, PREVIOUS, OldCouncil
+from releases import NEWEST, PREVIOUS, OldCouncil, StoredCouncil
 from up_home import Home
 
 
@@ -38,6 +42,14 @@ def save(folder, path):
         archive.add(folder, ".", filter=without_logs)
 
 
+def save_council(council, models, kind):
+    council.nodes[0].kill()
+    for node in council.nodes[1:]:
+        node.stop()
+    (council.directory / "places.json").write_text(json.dumps(council.places(models)))
+    save(council.directory, PREVIOUS / f"{council.release.name}.{kind}.tar.xz")
+
+
 def record_council(release):
     with FakeModel() as models, OldCouncil(release, models) as council:
         council.start()
@@ -45,11 +57,14 @@ def record_council(release):
         for one in council.rounds(council.nodes[0]):
             for node in council.nodes:
                 council.export(one["id"], node)
-        council.nodes[0].kill()
-        for node in council.nodes[1:]:
-            node.stop()
-        (council.directory / "places.json").write_text(json.dumps(council.places(models)))
-        save(council.directory, PREVIOUS / f"{release.name}.council.tar.xz")
+        save_council(council, models, StoredCouncil.kind)
+
+
+def record_local(release):
+    with FakeModel() as models, OldCouncil(release, models, shared=True) as council:
+        council.start()
+        stored_local.leave(council, models)
+        save_council(council, models, stored_local.StoredLocal.kind)
 
 
 def use_chat(url, scene):
@@ -90,6 +105,12 @@ def record_conversations(release):
     record_outputs(release, Home, leave, "clients.json", stored_conversations.archive_of(release))
 
 
+def record_turns(release):
+    leave = functools.partial(stored_turns.leave, use_chat=use_chat)
+    archive = stored_turns.archive_of(release)
+    record_outputs(release, stored_turns.new_home, leave, "turns.json", archive)
+
+
 def record_roles(release):
     archive = stored_roles.archive_of(release)
     record_outputs(release, Home, stored_roles.leave, "roles.json", archive)
@@ -113,9 +134,11 @@ def record_folder(release, stored):
 
 if __name__ == "__main__":
     record_council(NEWEST)
+    record_local(NEWEST)
     record_home(NEWEST)
     record_team(NEWEST)
     record_conversations(NEWEST)
+    record_turns(NEWEST)
     record_roles(NEWEST)
     record_answers(NEWEST)
     record_folder(NEWEST, stored_paper)

@@ -27,9 +27,7 @@ class Release:
         """Fills the context of an image that is based on the present one, and returns its steps."""
         for name in "decentd", "decentctl":
             shutil.copy(self.program(name), folder)
-        linked = subprocess.check_output(["ldd", self.program("decentctl")], text=True)
-        shutil.copy(re.search(r"/\S+/libuchardet\S+", linked)[0], folder)  # the image lacks it
-        return "COPY decentd decentctl /usr/local/bin/\nCOPY libuchardet* /usr/lib/\n"
+        return "COPY decentd decentctl /usr/local/bin/\n"
 
     def program(self, name):
         if self.name is None:
@@ -52,6 +50,10 @@ class Release:
         assert expect in (None, done.returncode), done
         return done
 
+    def version(self):
+        """The programs under test keep the previous release's number until their own release."""
+        return re.search(r"\d+\.\d+\.\d+", self.run("--version", name="decentd").stdout)[0]
+
     def json(self, *arguments, expect=0):
         return json.loads(self.run(*arguments, "--json", expect=expect).stdout)
 
@@ -62,6 +64,7 @@ WITH_REVIEWS, WITH_BUDGETS = Release("9af5613d"), Release("1c24edd3")
 WITH_RECEIVERS, WITH_NOTES = Release("b97075aa"), Release("5bc09267")
 WITH_CHECKS, WITH_ROLES = Release("20fc8d66"), Release("023533c3")
 WITH_LIMITED_KEYS, WITH_ALLOWANCES = Release("89f4e6fe"), Release("ef6f9f7a")
+WITH_VETO = Release("f75fa185")
 PRESENT = Release(None)
 RELEASES = (
     WITH_GRPC,
@@ -77,6 +80,7 @@ RELEASES = (
     WITH_ROLES,
     WITH_LIMITED_KEYS,
     WITH_ALLOWANCES,
+    WITH_VETO,
 )
 BEFORE_UP, BEFORE_GUARD = RELEASES[:2], RELEASES[:3]
 WITH_OLDER_ROSTER = RELEASES[: RELEASES.index(WITH_ROLES)]
@@ -126,7 +130,7 @@ class OldCouncil(Cluster):
         set_deadlines(self.roster, deadlines)
         for node in self.nodes:
             shutil.copy(self.roster, node.directory / "roster.yaml")
-        if self.release is PRESENT:
+        if not self._shared:
             self.set_own_peers()
         self.release.run(
             "client",
@@ -195,9 +199,11 @@ class OldCouncil(Cluster):
 class StoredCouncil(OldCouncil):
     """The council that record_release.py saved, for the programs under test."""
 
+    kind = "council"  # in the archive's name
+
     def _create(self, models, _deadlines):
         self._choose_addresses()
-        with tarfile.open(PREVIOUS / f"{self.release.name}.council.tar.xz") as archive:
+        with tarfile.open(PREVIOUS / f"{self.release.name}.{self.kind}.tar.xz") as archive:
             archive.extractall(self.directory)
         move_places(self.directory, self.places(models))
 

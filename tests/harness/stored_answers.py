@@ -1,17 +1,21 @@
-"""The doubtful answers that ef6f9f7a has delivered to programs.
+"""The doubtful answers that programs have received since ef6f9f7a.
 
 Each is a stored response with its proof. Judges have read only the ends of some answers, and have
 rejected or objected to some winners. One rejected answer also has a receipt and a conversation.
+Since f75fa185, the programs have asked for every winner, and the folder also has the rounds whose
+answers the default settings have withheld.
 """
 
 import dataclasses
 import json
 import re
 
+from exit_statuses import LOW_CONFIDENCE
 from fake_model import JUDGE, NOTES, shown_answers
 from http_client import get
 from http_cluster import question
 from releases import PREVIOUS
+from stored_checks import state
 from stored_conversations import respond
 from stored_work import chat
 from up_home import THREE
@@ -37,6 +41,8 @@ SCENES = {
     "against the majority": Scene(LIED, [[4, 4, 20]] * 3),
     "rejected": Scene(LIED, [[2, 2, 2]] * 3),
 }
+EVERY_WINNER = {"min_confidence": "rejected"}
+VETOES = {"against the majority": "outnumbered", "rejected": "objection"}  # by scene
 
 
 def archive_of(release):
@@ -61,12 +67,31 @@ def _cast(home, scene):
             server.fail(node, JUDGE)
 
 
+def _leave_withheld(home, url, name):
+    """Returns the report of each front end's round."""
+    _cast(home, SCENES[name])
+    asking = "ask", QUESTION, "--wait-for-all"
+    reports = {"ask": home.json(*asking, expect=LOW_CONFIDENCE, **state(home, name))}
+    for route, body in (
+        ("chat/completions", question(QUESTION)),
+        ("responses", {"model": "decent", "input": QUESTION}),
+    ):
+        status, reply = respond(url, body, route)
+        assert status == 422, reply
+        reports[route.partition("/")[0]] = reply["error"]["decent"]
+    for front_end, report in reports.items():
+        assert report["veto"] == VETOES[name], report
+        home.run("rounds", "export", report["round_id"], "--out", f"{name}.{front_end}.bundle")
+    return reports
+
+
 def leave(home):
     """Starts the council, and returns what clients have received, by scene."""
     node, stored = home.up(*THREE)["nodes"][0], {}
     for name, scene in SCENES.items():
         _cast(home, scene)
-        status, response = respond(node["url"], {"model": "decent", "input": QUESTION})
+        body = {"model": "decent", "input": QUESTION, **EVERY_WINNER}
+        status, response = respond(node["url"], body)
         assert status == 200, response
         round_id = response["decent"]["round_id"]
         home.run("rounds", "export", round_id, "--out", f"{name}.bundle")
@@ -75,7 +100,10 @@ def leave(home):
             "round": json.loads(get(f"{node['url']}/v1/rounds/{round_id}")[2]),
             "verify": home.json("verify", f"{name}.bundle", expect=None),
         }
-    receipt = chat(node, question(QUESTION, receipt=True, wait_for_all=True))
+    receipt = chat(node, question(QUESTION, receipt=True, wait_for_all=True, **EVERY_WINNER))
     (home.path / "receipt.json").write_text(json.dumps(receipt))
-    stored["rejected"]["ask"] = home.json("ask", QUESTION, "--wait-for-all")
+    asking = "ask", QUESTION, "--wait-for-all", "--min-confidence", "rejected"
+    stored["rejected"]["ask"] = home.json(*asking)
+    for name in VETOES:
+        stored[name]["withheld"] = _leave_withheld(home, node["url"], name)
     return stored

@@ -2,8 +2,8 @@
 
 The council had one model at first, and has three now. The folder has each kind of mark file, and
 the responses and summaries that an HTTP client has received. Since 89f4e6fe, the last question's
-record takes the place of the marks, and a summary names its receivers. After 0.12, one log has the
-questions of all councils.
+record takes the place of the marks, and a summary names its receivers. Since f75fa185, one log
+has the questions of all councils, and two files have the ids of answers.
 """
 
 import json
@@ -101,6 +101,13 @@ def _leave_records(home):
     _fail(home, "failed follow-up", "-c", LATER)
 
 
+def _leave_ids(home):
+    """Two conversations in one state folder. The private one has two turns."""
+    _ask(home, "by id", SECRET, "-m", NAME)
+    _ask(home, "by id", "-c", LATER, "--id-file", "private.id")
+    _ask(home, "by id", PUBLIC, "--id-file", "public.id")
+
+
 def leave(home, use_chat):
     """Starts the council, and returns what clients have stored."""
     url = home.up(THREE[FIRST])["nodes"][0]["url"]
@@ -112,6 +119,7 @@ def leave(home, use_chat):
     home.up("--add", THREE[1], "--add", THREE[2])
     _leave_marks(home)
     _leave_records(home)
+    _leave_ids(home)
     endings = {file.suffix[1:] for file in home.path.glob("*/decentd/conversations/*/*")}
     assert endings > RECORDS, endings
     home.servers[PRIVATE].hold(PRIVATE, ANSWER)

@@ -166,11 +166,11 @@ def leave(home):
     outputs = leave_receivers(home)
     outputs |= leave_omitted_members(home) | {"notes": leave_notes(home)}
     reviewed = leave_dismissal(home)  # a review also begins a conversation
-    home.run("ask", QUESTIONS[0], "--wait-for-all")
+    first = home.json("ask", QUESTIONS[0], "--wait-for-all")["round_id"]
     home.up("--add", MODELS[2])
     outputs |= leave_limit_of_member(home)
     outputs |= {
-        "ask --continue": home.json("ask", QUESTIONS[1], "--continue", "--wait-for-all"),
+        "follow-up": home.json("ask", QUESTIONS[1], "--continue-from", first, "--wait-for-all"),
         "review with a dismissal": reviewed,
         "batch with decisions": leave_decisions(home),
         "access ls": leave_keys(home),

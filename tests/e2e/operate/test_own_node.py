@@ -11,10 +11,6 @@ from releases import NEWEST, PRESENT, OldCouncil, edit
 from terminal import on_terminal
 
 
-def version_of(release):
-    return re.search(r"\d+\.\d+\.\d+", release.run("--version", name="decentd").stdout)[0]
-
-
 class OwnNode(unittest.TestCase):
     def setUp(self):
         self.models = self.enterContext(FakeModel())
@@ -58,7 +54,7 @@ class OwnNode(unittest.TestCase):
         for release in NEWEST, PRESENT:
             if release is PRESENT:
                 cluster.upgrade(alice)
-            running, installed = version_of(release), version_of(PRESENT)
+            running, installed = release.version(), PRESENT.version()
             found = decentctl_json("doctor", *place)["findings"]
             doctor = " ".join(
                 f"{one['detail']} {one['advice']}" for one in found if one["subject"] == "version"

@@ -2,37 +2,35 @@
 
 import unittest
 
-from exit_statuses import REFUSED
 from fake_model import FakeModel
 from releases import NEWEST, PRESENT, OldCouncil
 from test_local_solo import PUBLIC, REPLY, SECRET, chat, marks_in, stored_in
 
 
 class BesideRelease(unittest.TestCase):
-    """Only alice has upgraded."""
-
     def test_no_byte_reaches_the_older_nodes(self):
-        with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
+        self.check(own=PRESENT, others=NEWEST)
+
+    def test_no_byte_leaves_an_older_node(self):
+        self.check(own=NEWEST, others=PRESENT)
+
+    def check(self, own, others):
+        """`own`: the release of alice."""
+        with FakeModel() as models, OldCouncil(NEWEST, models, shared=True) as cluster:
             alice, bob, *_ = cluster.nodes
-            alice.daemon = "decentd"
+            for node in cluster.nodes:
+                node.daemon = (own if node is alice else others).program("decentd")
             cluster.start()
             models.answer_with(0, REPLY)
-            solo = "ask", SECRET, "-m", "alice"
-            asked = PRESENT.json(*solo, *cluster.at(bob, alice))
-            self.assertEqual((asked["answer"], asked["local"]), (REPLY, True))
             self.assertEqual(chat(f"http://{alice.http}", stream=True)[0], 200)
-            # The older client tries no further node of client.yaml after this refusal.
-            client = cluster.directory / "both"
-            nodes = "--node", alice.http, "--node", bob.http
-            NEWEST.run("client", "init", "--dir", client, *nodes, "--roster", cluster.roster)
-            refusal = NEWEST.run(*solo, "--config", client / "client.yaml", expect=REFUSED).stderr
-            self.assertIn("decentctl 0.13", " ".join(refusal.split()))
-            # An older node cannot keep its own solo.
-            refused = PRESENT.run("ask", SECRET, "-m", "bob", *cluster.at(bob), expect=None)
-            self.assertIn("was not sent", refused.stderr)
-            proof = cluster.export(asked["round_id"])
-            verified = NEWEST.run("verify", proof, "--roster", cluster.roster, expect=None)
-            self.assertNotEqual(verified.returncode, 0)
+            rounds = []
+            for asker, reader in (NEWEST, PRESENT), (PRESENT, NEWEST):
+                asked = asker.json("ask", SECRET, "-m", "alice", *cluster.at(bob, alice))
+                self.assertEqual((asked["answer"], asked["local"]), (REPLY, True))
+                rounds.append(asked["round_id"])
+                proof = cluster.export(asked["round_id"])
+                verified = reader.json("verify", proof, "--roster", cluster.roster)
+                self.assertEqual((verified["local"], verified["certificate"]), (True, False))
 
             models.answer_with(0, "The answer of model 0.")
             for release in NEWEST, PRESENT:
@@ -44,7 +42,7 @@ class BesideRelease(unittest.TestCase):
                 node.stop()
                 stored = stored_in(node.directory)
                 self.assertIn(PUBLIC.encode(), stored)
-                self.assertEqual(marks_in(stored, [asked["round_id"]]), [])
+                self.assertEqual(marks_in(stored, rounds), [])
 
 
 if __name__ == "__main__":

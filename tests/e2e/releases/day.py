@@ -160,7 +160,7 @@ COMMANDS = {
     "check_without_consent": Run("check -q", expect=ERROR),
     "check": Run("check $solo.id -m decent --json", given=AGREE),
     "repair": Run("ask -q -c -m decent-solo:bob '#fix that'"),
-    "follow_after_other_members": Run("ask -q -c '#shorter'"),
+    "follow_after_other_members": Run("ask -q -c '#shorter'", expect=ERROR),
     "check_file": Run(
         "check -q '#city' --answer-file wrong.txt --fail-on doubted",
         given=DIFFER,
@@ -262,7 +262,7 @@ INTERRUPTIONS = {
     "sigint": Interrupt(f"ask -q {PAIR} '#signal'", kept=1, members=(ALICE, BOB), is_typed=False),
     "after_sigint": Run(f"ask -q -c {PAIR} '#then'"),
     "ctrl_c": Interrupt(f"ask {PAIR} '#stopped'", members=(ALICE, BOB)),
-    "after_ctrl_c": Run("ask -q -c '#instead'"),
+    "after_ctrl_c": Run("ask -q -c '#instead'", expect=ERROR),
     # The row that starts first is a matter of chance, at each member.
     "ctrl_c_in_batch": Interrupt(
         "batch long.csv --prompt {text} --out long.out.csv --members alice,carol",

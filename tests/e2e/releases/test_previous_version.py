@@ -1,40 +1,24 @@
 """Present nodes beside nodes of the previous release (UPGRADING.md). Needs tests/previous/build."""
 
-import base64
 import itertools
 import json
-import re
-import shlex
 import shutil
 import unittest
 
 import quickstart_script
 from audits import audit, check_clean
-from brief import sample
-from cluster import set_version, version_in
+from cluster import set_version
 from exit_statuses import REFUSED
 from fake_model import FakeModel
 from http_cluster import HttpClient
 from large_council import LargeCouncil
 from load import Load
-from own_queries import sign_query, submit
 from programs import wait_until
-from releases import NEWEST, PRESENT, OldCouncil, edit
+from releases import NEWEST, PRESENT, OldCouncil
 from stored_home import LARGE_QUESTION
 
 TOOLS = [{"type": "function", "function": {"name": "read_file", "parameters": {
     "type": "object", "properties": {"path": {"type": "string"}}}}}]
-
-
-def set_old_version(cluster, version):
-    """Changes the roster of the earlier release, before the start."""
-    for roster in cluster.directory.rglob("roster.yaml"):
-        set_version(roster, 1 if version == 2 else version)
-        if version == 2:  # the signed form has this version if the patience is not the default
-            edit(roster, "patience_factor: 3", "patience_factor: 5")
-    line = cluster.release.run("roster", "line", "--roster", cluster.roster).stdout
-    signed = base64.urlsafe_b64decode(line.split("/")[2] + "==")
-    assert signed.startswith(b"decentd/roster" + version.to_bytes(2, "big")), signed
 
 
 def serves_only(node, epoch):
@@ -43,16 +27,8 @@ def serves_only(node, epoch):
 
 
 class SameProtocol(unittest.TestCase):
-    roster_versions = sample((1, 2, 3, 4, 5, 6, 7, 8), brief=(8,))
-
     def test_old_and_new_nodes_decide_together(self):
-        for version in self.roster_versions:
-            with self.subTest(roster_version=version):
-                self.decide_together(version)
-
-    def decide_together(self, version):
         with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
-            set_old_version(cluster, version)
             # Each quorum needs both releases.
             new, _, _, old = cluster.nodes
             new.daemon = cluster.nodes[1].daemon = "decentd"
@@ -63,19 +39,17 @@ class SameProtocol(unittest.TestCase):
                 models.call_tool(node.index, "read_file", path="notes")
             call = {"name": "read_file", "arguments": json.dumps({"path": "notes"})}
             better, worse = models.answer_of(1), models.answer_of(5)
-            # Under an older roster, only the previous release starts a round.
-            askers = [(NEWEST, new), (PRESENT, old)] if version == 8 else [(NEWEST, old)]
             for command, field, expected in (
                     (["ask", "Why?"], "answer", models.answer_of(0)),
                     (["ask", LARGE_QUESTION], "answer", models.answer_of(0)),
                     (["ask", "Why?", "--tools", tools], "tool_calls", [call]),
                     (["judge", "Why?", "--answer", worse, "--answer", better], "answer", better)):
-                for client, node in askers:
+                for client, node in (NEWEST, new), (PRESENT, old):
                     with self.subTest(command=str(command)[:60], node=node.name):
                         asked = client.json(*command, *cluster.at(node))
                         self.assertEqual(asked["missing_agents"], [])
                         self.check_proofs(cluster, asked["round_id"], field, expected)
-            status, _, reply = HttpClient(askers[0][1]).chat(tools=TOOLS)
+            status, _, reply = HttpClient(new).chat(tools=TOOLS)
             self.assertEqual(status, 200, reply)
             self.check_proofs(cluster, reply["decent"]["round_id"], "tool_calls", [call])
             cluster.check_unharmed()
@@ -104,22 +78,9 @@ class SameProtocol(unittest.TestCase):
                 self.assertEqual({one["status"] for one in cluster.rounds(node)}, {"decided"})
             cluster.check_unharmed()
 
-
-class NewestRoster(unittest.TestCase):
-    def test_with_the_roster_first_each_question_of_a_rolling_upgrade_is_answered(self):
+    def test_each_question_of_a_rolling_upgrade_is_answered(self):
         with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
-            set_old_version(cluster, 7)
             cluster.start()
-            file = cluster.nodes[0].directory / "roster.yaml"
-            stopped = NEWEST.run("roster", "upgrade", "--roster", file, expect=None)
-            propose = shlex.split(re.search(r"decentctl (roster propose .*)", stopped.stderr)[1])
-            proposal = NEWEST.json(*propose)
-            for node in cluster.nodes:
-                NEWEST.run("roster", "approve", proposal["id"], "--dir", node.directory)
-            for node in cluster.nodes:
-                wait_until(lambda node=node: node.wait_status()["roster_epoch"] == 2, "it switches")
-            shutil.copy(file, cluster.roster)
-            self.assertEqual(version_in(cluster.roster), 8)
             for node in cluster.nodes:
                 cluster.upgrade(node)
                 cluster.wait_linked([node])
@@ -128,17 +89,16 @@ class NewestRoster(unittest.TestCase):
                     self.assertEqual(report["answer"], models.answer_of(0))
             cluster.check_unharmed()
 
+
+class OlderRoster(unittest.TestCase):
     def test_a_mixed_council_with_an_older_roster_follows_the_refusal(self):
         with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
-            set_old_version(cluster, 7)
+            for roster in cluster.directory.rglob("roster.yaml"):
+                set_version(roster, 7)
             new, _, _, old = cluster.nodes
             new.daemon = cluster.nodes[1].daemon = "decentd"
             cluster.start()
             refused = NEWEST.run("ask", "Why?", *cluster.at(new), expect=REFUSED)
-            envelope = sign_query(new.wait_status()["cluster_id"])
-            known = submit(HttpClient(old), envelope)
-            cluster.wait_decided(known)
-            self.assertEqual(submit(HttpClient(new), envelope), known)
             cluster.upgrade_roster(refused.stderr, [PRESENT, PRESENT, NEWEST, NEWEST])
             for client, node in (NEWEST, new), (PRESENT, old):
                 self.assertEqual(client.json("ask", "Why?", *cluster.at(node))["roster_epoch"], 2)

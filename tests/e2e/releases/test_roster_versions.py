@@ -5,6 +5,7 @@ With DECENTD_ALL_CRASHES=1, `up` is killed at each write of an upgrade instead o
 import itertools
 import json
 import os
+import shutil
 import signal
 import subprocess
 import unittest
@@ -163,40 +164,50 @@ class NoLowerVersion(unittest.TestCase):
 
 
 class LocalCouncil(unittest.TestCase):
-    def found(self, version):
-        """A running council of the previous release, which still asks under older rosters."""
+    def found(self):
+        """A running council of the previous release."""
         home = Home(self, NEWEST.program("decentctl"))
         self.file = home.council / "nodes/roster.yaml"
         # Version 1 has no witnesses.
         home.up(*THREE, f"fake-3@{home.servers[0].url_of(3)}", "--no-test")
+        return home
+
+    def stop_with(self, home, version):
+        """Stops the council, gives its roster this version, and installs the present programs."""
         home.run("down")
         for file in self.file, self.file.with_suffix(".applied"):
             set_version(file, version)
-        home.up("--no-test")
-        return home
+        for node in home.council.glob("nodes/node?"):  # its database knows the newer version
+            shutil.rmtree(node / "data")
+            (node / "identity.binding").unlink()
+        home.decentctl = program("decentctl")
 
-    def test_up_upgrades_it_and_its_open_round_finishes_at_other_ports(self):
+    def test_up_upgrades_it(self):
         for version in sample((1, 3, 4, 5, 6, 7), brief=(1,)):
             with self.subTest(version=version):
-                home = self.found(version)
-                waits = ["--wait-for-all"] * (version > 1)
-                for index, server in enumerate(home.servers):
-                    server.hold(index, ANSWER)
-                begun = home.ask("--detach", *waits)["round_id"]
-                home.servers[0].wait_for_held(0, ANSWER)
-                for pid in home.daemons():
-                    os.kill(pid, signal.SIGKILL)
-                home.decentctl, home.base = program("decentctl"), free_base(PORTS)
-                done = home.run("up", "--no-test", "--port-base", home.base)
+                home = self.found()
+                self.stop_with(home, version)
+                done = home.run("up", "--no-test")
                 self.assertRegex(done.stderr, rf"version\s+{version}\s+to\s+{NEWEST_VERSION}")
-                for server in home.servers:
-                    server.release()
-                self.check_finishes(home, begun)
                 asked = home.ask()
                 self.assertEqual((asked["rule"], asked["roster_epoch"]), ("members_first", 2))
                 self.assertEqual(version_in(self.file), NEWEST_VERSION)
                 self.assertEqual(home.json("up", "--upgrade")["roster_epoch"], 2)
             self.doCleanups()
+
+    def test_an_open_round_of_the_previous_release_finishes_at_other_ports(self):
+        home = self.found()
+        for index, server in enumerate(home.servers):
+            server.hold(index, ANSWER)
+        begun = home.ask("--detach", "--wait-for-all")["round_id"]
+        home.servers[0].wait_for_held(0, ANSWER)
+        for pid in home.daemons():
+            os.kill(pid, signal.SIGKILL)
+        home.decentctl, home.base = program("decentctl"), free_base(PORTS)
+        home.run("up", "--no-test", "--port-base", home.base)
+        for server in home.servers:
+            server.release()
+        self.check_finishes(home, begun)
 
     def check_finishes(self, home, round_id):
         def shown():
@@ -206,7 +217,7 @@ class LocalCouncil(unittest.TestCase):
         self.assertEqual((shown()["status"], shown()["roster_epoch"]), ("decided", 1))
 
     def test_with_a_guest_up_keeps_the_roster_and_names_the_proposal(self):
-        home = self.found(7)
+        home = self.found()
         guest = home.run("init", "--dir", "erin", "--name", "erin", "--witness").stdout.strip()
 
         def approve_all(words, proposal):
@@ -219,8 +230,7 @@ class LocalCouncil(unittest.TestCase):
         first = "--dir", home.council / "nodes/node1"
         approve_all(("roster", "approve"), home.json("roster", "propose", "--add", guest, *first))
         wait_until(lambda: epoch() == 2, "the guest is a member")
-        home.run("down")
-        home.decentctl = program("decentctl")
+        self.stop_with(home, 7)
         for options in (), ("--upgrade",):
             propose, approve = commands_of_upgrade(home.run("up", "--no-test", *options).stderr)
             self.assertEqual((epoch(), version_in(self.file)), (2, 7))

@@ -12,7 +12,7 @@ from exit_statuses import ERROR
 from fake_model import ANSWER, JUDGE, FakeModel
 from http_client import get
 from programs import wait_until
-from releases import WITH_ALLOWANCES, WITH_LIMITED_KEYS, WITH_ROLES, StoredSettings
+from releases import WITH_ALLOWANCES, WITH_LIMITED_KEYS, WITH_ROLES, WITH_VETO, StoredSettings
 from stored_checks import state
 from stored_conversations import FIRST, LATER, PRIVATE, PUBLIC, SECRET, respond
 from up_home import Home
@@ -52,7 +52,7 @@ class Conversations(unittest.TestCase):
         self.forget_calls()
 
     def run_in(self, conversation, *words):
-        """Only a person can continue the conversation of an earlier release without an id."""
+        """Only a person can continue the conversation of another program without an id."""
         own = state(self.home, conversation)
         self.home.run(*words, expect=ERROR, **own)
         self.check_calls(set())
@@ -159,6 +159,21 @@ class WithAllowances(WithRecords):
     release = WITH_ALLOWANCES
 
 
+class WithVeto(WithRecords):
+    release = WITH_VETO
+
+    def test_a_script_continues_each_conversation_by_its_id(self):
+        for name, models, texts in (
+            ("private", {PRIVATE}, (SECRET, LATER)),
+            ("public", EVERYBODY, (PUBLIC,)),
+        ):
+            with self.subTest(name):
+                answer = (self.home.path / f"{name}.id").read_text().strip()
+                follow_up = "ask", NEW, "--continue-from", answer, "--wait-for-all"
+                self.home.run(*follow_up, **state(self.home, "by id"))
+                self.check_calls(models, *texts, NEW)
+
+
 class LaterModel(unittest.TestCase):
     def test_a_summary_without_its_round_stays_with_the_members_at_the_upgrade(self):
         self.check(WITH_ROLES)
@@ -221,6 +236,10 @@ class RolesWithLimitedKeys(Roles):
 
 class RolesWithAllowances(Roles):
     release = WITH_ALLOWANCES
+
+
+class RolesWithVeto(Roles):
+    release = WITH_VETO
 
 
 if __name__ == "__main__":

@@ -10,13 +10,13 @@ import unittest
 import stored_paper
 import stored_volumes
 from fake_model import ANSWER
-from releases import WITH_ALLOWANCES, WITH_LIMITED_KEYS
+from releases import WITH_ALLOWANCES, WITH_LIMITED_KEYS, WITH_VETO
 from test_stored_team import restricted
 from up_home import Home
 
 
 class PapersRun(unittest.TestCase):
-    release = WITH_ALLOWANCES
+    release = WITH_VETO
 
     def test_it_keeps_its_rounds_its_table_and_its_spending(self):
         home = stored_paper.restore(self, self.release)
@@ -38,10 +38,10 @@ class PapersRun(unittest.TestCase):
 
 
 class Volumes(unittest.TestCase):
-    release = WITH_ALLOWANCES
+    release, outdated = WITH_VETO, [stored_volumes.OUTDATED]
 
     @unittest.skipUnless(stored_volumes.may_set_up(), "this test needs the right to mount a file")
-    def test_setup_restarts_each_node_once_and_then_only_one_with_a_new_key(self):
+    def test_setup_restarts_the_outdated_nodes_and_then_only_one_with_a_new_key(self):
         home, pipes, restarted = Home(self), {}, []
         with tarfile.open(stored_volumes.archive_of(self.release)) as archive:
             archive.extractall(home.path)
@@ -63,21 +63,28 @@ class Volumes(unittest.TestCase):
         nodes = threading.Thread(target=restart_on_request)
         nodes.start()
         try:
-            # The first run gives each node peers.own.
             for key in {}, {"ANTHROPIC_API_KEY": "the-third-secret"}:
                 settings = stored_volumes.SETTINGS | key
                 stored_volumes.set_up(home, home.path, stored_volumes.MODELS, **settings)
         finally:
             has_ended.set()
             nodes.join()
-        self.assertEqual(restarted, [*stored_volumes.NODES, stored_volumes.OUTDATED])
+        self.assertEqual(restarted, [*self.outdated, stored_volumes.OUTDATED])
+
+
+class PapersRunWithAllowances(PapersRun):
+    release = WITH_ALLOWANCES
+
+
+class VolumesWithAllowances(Volumes):
+    release, outdated = WITH_ALLOWANCES, stored_volumes.NODES  # each lacks peers.own
 
 
 class PapersRunWithLimitedKeys(PapersRun):
     release = WITH_LIMITED_KEYS
 
 
-class VolumesWithLimitedKeys(Volumes):
+class VolumesWithLimitedKeys(VolumesWithAllowances):
     release = WITH_LIMITED_KEYS
 
 

@@ -32,6 +32,7 @@ from releases import (
     WITH_REVIEWS,
     WITH_ROLES,
     WITH_UP,
+    WITH_VETO,
     StoredCouncil,
     edit,
 )
@@ -105,6 +106,9 @@ class StoredReleases(unittest.TestCase):
     def test_ef6f9f7a(self):
         self.check(WITH_ALLOWANCES)
 
+    def test_f75fa185(self):
+        self.check(WITH_VETO)
+
     def test_the_home_folder_of_37bc397(self):
         self.check_home(WITH_UP)
 
@@ -137,6 +141,9 @@ class StoredReleases(unittest.TestCase):
 
     def test_the_home_folder_of_ef6f9f7a(self):
         self.check_checks(*self.check_home(WITH_ALLOWANCES, OPENAI_API_KEY=""))
+
+    def test_the_home_folder_of_f75fa185(self):
+        self.check_checks(*self.check_home(WITH_VETO, OPENAI_API_KEY=""))
 
     def check_checks(self, home, council):
         stored = json.loads((home.path / "checks.json").read_text())

@@ -13,7 +13,7 @@ from exit_statuses import FINDINGS, REFUSED
 from fake_model import text_of
 from http_cluster import CHAT, question
 from interface import fields
-from manual_names import unannounced
+from manual_names import changes_since, unannounced
 from programs import program, wait_until
 from releases import (
     WITH_ALLOWANCES,
@@ -23,6 +23,7 @@ from releases import (
     WITH_NOTES,
     WITH_RECEIVERS,
     WITH_ROLES,
+    WITH_VETO,
 )
 from stored_team import GATE, key, review
 from team_keys import KeyClient
@@ -54,7 +55,7 @@ class StoredTeam(unittest.TestCase):
         old, new = (set(fields("json $", output)) for output in (self.stored[command], now))
         typed = {line.partition(" = ")[0] for line in new if " = " in line}
         lost = {line for line in old - new if line.partition(" = ")[0] not in new - typed}
-        self.assertEqual(unannounced(lost), [])
+        self.assertEqual(unannounced(lost, changes=changes_since(self.release)), [])
 
     def client(self, name, node):
         secret = (self.home.path / f"{name}.key").read_text().strip()
@@ -231,6 +232,10 @@ class WithLimitedKeys(WithNotes):
 
 class WithAllowances(WithLimitedKeys):
     release = WITH_ALLOWANCES
+
+
+class WithVeto(WithLimitedKeys):
+    release = WITH_VETO
 
 
 if __name__ == "__main__":

@@ -47,7 +47,7 @@ class TablesOfRelease(unittest.TestCase):
         self.assertEqual(returned, [row | {"final": row["decision"] or "bug"} for row in rows])
         self.assertEqual((check["without_row"], models.requests), (0, []))
 
-    def test_a_table_whose_encoding_was_guessed_continues_with_its_name(self):
+    def test_a_table_with_a_named_encoding_continues(self):
         home = Home(self, NEWEST.program("decentctl"), Labellers)
         models = home.servers[0]
         home.up(*(f"fake-{i}@{models.url_of(i)}" for i in range(3)), "--no-test")
@@ -63,13 +63,13 @@ class TablesOfRelease(unittest.TestCase):
                 home.decentctl = NEWEST.program("decentctl")
                 (home.path / encoding).write_bytes(b"text\r\nRow 1 " + text + b"\r\n")
                 out = home.path / f"{encoding}.csv"
-                command = "batch", encoding, *options, "--out", out
+                command = "batch", encoding, *options, "--out", out, "--encoding", encoding
                 home.run(*command)
                 (row,) = csv.DictReader(out.read_text("utf-8-sig").splitlines())
                 save(out, [row | {"decision": "Ärger"}])
                 home.decentctl = program("decentctl")
                 models.requests.clear()
-                home.run(*command, "--encoding", encoding)
+                home.run(*command)
                 (after,) = csv.DictReader(out.read_text("utf-8-sig").splitlines())
                 self.assertEqual(after, row | {"decision": "Ärger", "final": "Ärger"})
                 self.assertEqual(models.requests, [])
