@@ -30,11 +30,11 @@ std::string ConfirmedClaim(const RoundReport& report, size_t answer) {
 }
 
 // Each judge chooses its own words. Without confirmed ones, a short answer speaks for itself.
-std::string ShownClaim(const RoundReport& report, size_t answer) {
-  const std::string confirmed = ConfirmedClaim(report, answer);
+void AddClaim(const RoundReport& report, size_t answer, HeldResult& result) {
+  result.claim = ConfirmedClaim(report, answer);
   const std::string& text = report.answers[answer].answer->text;
-  const bool is_own = confirmed.empty() && text.size() <= kMaxOwnClaimBytes;
-  return is_own ? std::string(Trim(text)) : confirmed;
+  result.is_own_text = result.claim.empty() && text.size() <= kMaxOwnClaimBytes;
+  if (result.is_own_text) result.claim = Trim(text);
 }
 
 void AddRemarks(const RoundReport& report, size_t answer, HeldResult& result) {
@@ -67,7 +67,7 @@ std::vector<HeldResult> ResultsOf(const RoundReport& report) {
     }
     const auto position = static_cast<size_t>(best - report.answers.data());
     result.position = position;
-    if (best->answer->tool_calls.empty()) result.claim = ShownClaim(report, position);
+    if (best->answer->tool_calls.empty()) AddClaim(report, position, result);
     AddRemarks(report, position, result);
     results.push_back(std::move(result));
   }

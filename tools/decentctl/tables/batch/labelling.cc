@@ -44,21 +44,22 @@ absl::StatusOr<Json> DeliveredValue(const AnswerForm& form, const Delivery& deli
 // Sorted, because the ranking breaks ties at random. `shown`: the row has the winning answer.
 Json OtherResults(const AnswerForm& form, const RoundReport& report, const Json* shown) {
   std::map<std::string, Json> others;
-  const auto add = [&](const Answer* answer, const std::string& claim) {
+  const auto add = [&](const Answer* answer, const HeldResult& held) {
     const absl::StatusOr<Json> value = form.ValueOf(answer->text);
     if (!value.ok()) return;
     if (shown != nullptr && (*value == *shown || answer == report.winner->answer)) return;
     // Beside an empty cell, a program would take a whole text or value for the answer.
-    const bool is_itself = shown != nullptr ? form.fixed() || claim.empty() : !form.labels().empty();
-    if (!is_itself && claim.empty()) return;
-    const Json result = is_itself ? *value : Json(claim);
+    const bool hides_texts = shown == nullptr && form.labels().empty();
+    if (hides_texts && (held.claim.empty() || held.is_own_text)) return;
+    const bool is_itself = !hides_texts && (form.fixed() || held.claim.empty());
+    const Json result = is_itself ? *value : Json(held.claim);
     others[DumpExactJson(result)] = form.Typed(result);
   };
   for (const HeldResult& held : ResultsOf(report)) {
-    add(held.answer, held.claim);
+    add(held.answer, held);
     if (report.confidence.fields.empty()) continue;
     // The judges have taken different values for one result.
-    for (const Answer* answer : held.answers) add(answer, held.claim);
+    for (const Answer* answer : held.answers) add(answer, held);
   }
   Json list = Json::array();
   for (auto& [text, result] : others) list.push_back(std::move(result));
