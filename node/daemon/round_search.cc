@@ -163,6 +163,7 @@ struct Search {
     if (!latest.ok()) return latest.status();
     for (const RoundSummary& round : *latest) {
       if (round.finished_unix_ms != 0 || found.rounds.size() >= filter.limit) break;
+      if (round.local && filter.without_local) continue;
       if (round.started_unix_ms >= filter.since_unix_ms &&
           Matches(round.id, "", HasSearchWords(SearchWords(round.question), wanted))) {
         found.rounds.push_back(round);
@@ -187,7 +188,7 @@ namespace {
 
 // Times cannot identify the last round, because the clock can have been ahead. They only decide
 // between a seat and its twin.
-std::optional<std::string> LastRoundOf(Council& council, Store& store) {
+std::optional<std::string> LastRoundOf(Council& council, Store& store, bool without_local) {
   const auto start_of = [&council](const std::string& hex) {
     const RoundId round{Digest::FromHex(hex).value_or(Digest{})};
     return council.GetRound(round).value_or(RoundSummary{}).started_unix_ms;
@@ -198,6 +199,7 @@ std::optional<std::string> LastRoundOf(Council& council, Store& store) {
     const auto of_seat = Keyspace(store, seat).Get(keys::kLastRound);
     const auto of_twin = Keyspace(store, seat_table::TwinKeyspaceOf(seat)).Get(keys::kLastRound);
     if (of_seat.ok()) last = *of_seat;
+    if (without_local) continue;
     if (of_twin.ok() && (!of_seat.ok() || start_of(*of_twin) > start_of(*of_seat))) last = *of_twin;
   }
   return last;
@@ -207,11 +209,13 @@ std::optional<std::string> LastRoundOf(Council& council, Store& store) {
 
 absl::StatusOr<FoundRounds> SearchRounds(Council& council, Store& store, const RoundFilter& filter,
                                          std::chrono::nanoseconds patience) {
-  const auto keyspaces = seat_table::KeyspacesWithTwins(store);
+  const auto keyspaces =
+      filter.without_local ? seat_table::Keyspaces(store) : seat_table::KeyspacesWithTwins(store);
   if (!keyspaces.ok()) return keyspaces.status();
   RoundFilter resolved = filter;
   if (filter.id_prefix == "last") {
-    resolved.id_prefix = LastRoundOf(council, store).value_or(resolved.id_prefix);
+    resolved.id_prefix =
+        LastRoundOf(council, store, filter.without_local).value_or(resolved.id_prefix);
   }
   round_cache::Search search{council, store, resolved, *keyspaces, patience};
   if (absl::Status status = search.AddAll(); !status.ok()) return status;

@@ -46,6 +46,11 @@ bool IsSignedByAsker(const Call& call, const PublicKey& asker, const RoundId& ro
          IsAskerSignature(header->second, asker, round, Digest{call.client.bytes});
 }
 
+bool IsLocalRound(const ApiAccess& access, const RoundId& round) {
+  const absl::StatusOr<RoundSummary> summary = access.council.GetRound(round);
+  return summary.ok() && summary->local;
+}
+
 std::optional<PublicKey> AskerOfRound(const ApiAccess& access, const RoundId& round) {
   const absl::StatusOr<RoundSummary> summary = access.council.GetRound(round);
   if (!summary.ok()) return std::nullopt;
@@ -74,8 +79,14 @@ bool ReadsAllRounds(const ApiAccess& access, const PublicKey& client) {
   return !WhyForbidden(access.limits->LimitsOf(client), Access::kKey);
 }
 
+bool ReadsAllLocalRounds(const ApiAccess& access, const PublicKey& client) {
+  return !WhyForbidden(access.limits->LimitsOf(client), Access::kOperator);
+}
+
 bool MayRead(const ApiAccess& access, const PublicKey& client, const RoundId& round) {
-  return ReadsAllRounds(access, client) || access.owners->Owns(client, round);
+  if (ReadsAllLocalRounds(access, client)) return true;
+  if (ReadsAllRounds(access, client)) return !IsLocalRound(access, round);
+  return access.owners->Owns(client, round);
 }
 
 ApiError NotOwnRound(const RoundId& round) {
@@ -95,15 +106,16 @@ std::optional<RoundId> HiddenRound(const ApiAccess& access, Access route, const 
 Access AccessInUse(const ApiAccess& access, Access route, const Call& call) {
   if (route != Access::kRound || call.client == PublicKey{}) return route;
   const RoundId round{Digest::FromHex(call.argument).value_or(Digest{})};
-  const bool reads_foreign_round =
-      ReadsAllRounds(access, call.client) && !access.owners->Owns(call.client, round);
-  return reads_foreign_round ? Access::kKey : route;
+  if (!ReadsAllRounds(access, call.client) || access.owners->Owns(call.client, round)) return route;
+  const bool needs_all = ReadsAllLocalRounds(access, call.client) && IsLocalRound(access, round);
+  return needs_all ? Access::kOperator : Access::kKey;
 }
 
 bool ClaimAsAsker(const ApiAccess& access, const Call& call, const RoundId& round) {
   if (!call.exchange->request().headers.contains(kAskerSignatureHeader)) return false;
   const std::optional<PublicKey> asker = AskerOfRound(access, round);
   if (!asker || !IsSignedByAsker(call, *asker, round)) return false;
+  if (ReadsAllRounds(access, call.client)) return false;  // the scope `read` owns no round
   const int64_t now = absl::ToUnixMillis(absl::Now());
   return access.owners->Claim(call.client, round, /*expiry_unix_ms=*/now, now).ok();
 }
@@ -138,8 +150,11 @@ std::optional<ApiError> ClaimRound(const ApiAccess& access, const PublicKey& cli
 
 NodeStatus StatusFor(const ApiAccess& access, const PublicKey& client) {
   NodeStatus status = access.council.Status();
-  if (ReadsAllRounds(access, client)) return status;
+  if (ReadsAllLocalRounds(access, client)) return status;
+  const bool reads_all = ReadsAllRounds(access, client);
   for (MemberPace& member : status.members) {
+    // Only the errors of this node's own models can quote a local round.
+    if (reads_all && !(status.shared && member.name == status.name)) continue;
     HideWordsOfError(member.answer_error);
     HideWordsOfError(member.judge_error);
   }

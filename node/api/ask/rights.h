@@ -12,14 +12,18 @@ namespace decentd {
 // No value if the key is still valid, and its scope includes such routes.
 std::optional<ApiError> WhyForbidden(const ClientLimits& key, Access route);
 
+// Whether the client reads the council's rounds, whoever has asked them.
 bool ReadsAllRounds(const ApiAccess& access, const PublicKey& client);
+// Whether it reads the local rounds too. Operators give each other the scope `read` for audits.
+bool ReadsAllLocalRounds(const ApiAccess& access, const PublicKey& client);
 // Reads the store.
 bool MayRead(const ApiAccess& access, const PublicKey& client, const RoundId& round);
 // The reply if MayRead is false. It does not reveal whether the round exists.
 ApiError NotOwnRound(const RoundId& round);
 // The round that the call's path names, if MayRead is false for it.
 std::optional<RoundId> HiddenRound(const ApiAccess& access, Access route, const Call& call);
-// The access that the key must keep until the reply ends: kKey for another client's round.
+// The access that the key must keep until the reply ends: kKey for another client's round, and
+// kOperator if this round is local.
 Access AccessInUse(const ApiAccess& access, Access route, const Call& call);
 
 // If the request has the signature of a known round's asker, makes the client its owner. A client

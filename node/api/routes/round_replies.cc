@@ -232,12 +232,14 @@ void RoundReplies::List(const Call& call) const {
   const Page& page = std::get<Page>(read);
   RoundFilter filter = static_cast<const RoundFilter&>(page);
   ++filter.limit;  // for has_more
-  if (!ReadsAllRounds(access_, call.client)) {
+  if (filter.after && !MayRead(access_, call.client, *filter.after)) {
+    return call.exchange->Reply(ErrorReply(NotOwnRound(*filter.after)));
+  }
+  if (ReadsAllRounds(access_, call.client)) {
+    filter.without_local = !ReadsAllLocalRounds(access_, call.client);
+  } else {
     absl::StatusOr<std::set<RoundId>> own = access_.owners->RoundsOf(call.client);
     if (!own.ok()) return call.exchange->Reply(ErrorReply(FromStatus(own.status())));
-    if (filter.after && !own->contains(*filter.after)) {
-      return call.exchange->Reply(ErrorReply(NotOwnRound(*filter.after)));
-    }
     filter.only = *std::move(own);
   }
   if (filter.IsPlain()) {

@@ -20,9 +20,12 @@ struct RoundFilter {
   int64_t since_unix_ms = 0;
   bool fold = false;                        // only the newest matching round of each run
   std::optional<std::set<RoundId>> only{};  // the rounds that the client may read; no value: all
+  bool without_local = false;
 
   bool NeedsIndex() const { return fold || !search.empty() || !run.empty(); }
-  bool IsPlain() const { return !NeedsIndex() && id_prefix.empty() && since_unix_ms == 0 && !only; }
+  bool IsPlain() const {
+    return !NeedsIndex() && id_prefix.empty() && since_unix_ms == 0 && !only && !without_local;
+  }
 };
 
 // The rounds of one `batch` or `evaluate`, or of the hook, that ended on one day.

@@ -18,7 +18,7 @@ const char* RightsOfScope(KeyScope scope) {
     case KeyScope::kAsk:
       return "ask, and read its own rounds";
     case KeyScope::kRead:
-      return "read all rounds";
+      return "read all rounds except local ones";
     case KeyScope::kMetrics:
       return "read the metrics";
     case KeyScope::kAll:

@@ -31,8 +31,8 @@ void AddKeySettingOptions(CLI::App* command, KeySettings& settings) {
   command
       ->add_option_function<std::string>(
           "--scope", [&settings](const std::string& scope) { settings["scope"] = scope; },
-          "ask: ask, and read its own rounds (default of a new key). read: read everything. "
-          "metrics: read the metrics. all: ask, and read everything")
+          "ask: ask, and read its own rounds (default of a new key). read: read everything except "
+          "local rounds. metrics: read the metrics. all: ask, and read everything")
       ->check(CLI::IsMember(
           std::vector<std::string>(std::begin(kKeyScopeNames), std::end(kKeyScopeNames))));
   command
