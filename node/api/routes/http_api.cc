@@ -88,7 +88,8 @@ HttpReply OtherAccount(const HttpRequest& request) {
                 .message = Concat("without API keys, this node accepts only its own user and root, but ",
                                   request.user ? "another account has opened this connection"
                                                : "it cannot tell who has opened this connection",
-                                  "; the node's user can create a key with 'decentctl access add'"),
+                                  "; the node's user can create a key with 'decentctl access add",
+                                  request.user ? "'" : " me --scope all'"),
                 .code = "account_not_allowed"});
 }
 

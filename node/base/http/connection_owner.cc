@@ -4,6 +4,8 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
+#include <sstream>
+#include <string>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -54,8 +56,19 @@ std::optional<TcpEnd> EndOfSocket(int socket, int (*get)(int, sockaddr*, socklen
   return MakeTcpEnd(AF_INET6, &name.v6.sin6_addr, name.v6.sin6_port);
 }
 
+// A socket as the kernel lists it.
+struct ListedSocket {
+  TcpEnd from, to;
+  uid_t user = 0;
+  uint64_t inode = 0;  // 0 after a close, and the kernel then reports root as its user
+
+  bool IsOpen(const TcpEnd& own, const TcpEnd& other) const {
+    return inode != 0 && from == own && to == other;
+  }
+};
+
 // See sock_diag(7). Without such a connection, the kernel returns a socket that listens at `from`.
-std::optional<inet_diag_msg> LookUpSocket(const TcpEnd& from, const TcpEnd& to) {
+std::optional<ListedSocket> AskSockDiag(const TcpEnd& from, const TcpEnd& to) {
   constexpr uint32_t kLoopbackInterface = 1;  // also matches sockets that are bound to none
   struct {
     nlmsghdr header;
@@ -85,7 +98,57 @@ std::optional<inet_diag_msg> LookUpSocket(const TcpEnd& from, const TcpEnd& to) 
                        recv(kernel, &reply, sizeof reply, MSG_DONTWAIT) == sizeof reply;
   close(kernel);
   if (!replied || reply.header.nlmsg_type != SOCK_DIAG_BY_FAMILY) return std::nullopt;
-  return reply.body;
+  const inet_diag_msg& found = reply.body;
+  return ListedSocket{MakeTcpEnd(found.idiag_family, found.id.idiag_src, found.id.idiag_sport),
+                      MakeTcpEnd(found.idiag_family, found.id.idiag_dst, found.id.idiag_dport),
+                      found.idiag_uid, found.idiag_inode};
+}
+
+// "0100007F:1CE9". Each eight digits are one word of the address, in the machine's byte order.
+std::optional<TcpEnd> ParseListedEnd(const std::string& text) {
+  constexpr size_t kDigits = 8;
+  std::array<uint32_t, 4> address{};
+  const size_t words = text.find(':') / kDigits;
+  if (words != 1 && words != address.size()) return std::nullopt;
+  for (size_t i = 0; i < words; ++i) {
+    std::istringstream(text.substr(i * kDigits, kDigits)) >> std::hex >> address[i];
+  }
+  uint16_t port = 0;
+  std::istringstream(text.substr(words * kDigits + 1)) >> std::hex >> port;
+  return MakeTcpEnd(words == 1 ? AF_INET : AF_INET6, address.data(), htons(port));
+}
+
+// See proc_net(5). The first line has the titles, which are no addresses.
+std::optional<ListedSocket> FindInTable(const char* path, const TcpEnd& from, const TcpEnd& to) {
+  std::ifstream table(path);
+  for (std::string line; std::getline(table, line);) {
+    std::string local, remote, unused;
+    ListedSocket listed;
+    std::istringstream(line) >> unused >> local >> remote >> unused >> unused >> unused >> unused >>
+        listed.user >> unused >> listed.inode;
+    listed.from = ParseListedEnd(local).value_or(TcpEnd{});
+    listed.to = ParseListedEnd(remote).value_or(TcpEnd{});
+    if (listed.IsOpen(from, to)) return listed;
+  }
+  return std::nullopt;
+}
+
+bool IsLoopbackEnd(const TcpEnd& end) {
+  if (end.family == AF_INET) return ntohl(end.address[0]) >> 24 == IN_LOOPBACKNET;
+  return end == MakeTcpEnd(AF_INET6, &in6addr_loopback, end.port);
+}
+
+// Sandboxes such as gVisor lack sock_diag. Their tables are slow to read, so only a client on
+// loopback causes this. A node without API keys has no others.
+std::optional<ListedSocket> LookUpSocket(const TcpEnd& from, const TcpEnd& to) {
+  // A reader can miss a line while other sockets close.
+  constexpr int kReadings = 3;
+  std::optional<ListedSocket> found = AskSockDiag(from, to);
+  for (int i = 0; i < kReadings && !found && IsLoopbackEnd(from); ++i) {
+    found = FindInTable("/proc/net/tcp", from, to);
+    if (!found) found = FindInTable("/proc/net/tcp6", from, to);
+  }
+  return found;
 }
 
 // The kernel reports each user outside this user namespace as `nobody`.
@@ -103,17 +166,11 @@ std::optional<uid_t> OwnerOfOtherEnd(int socket) {
   const std::optional<TcpEnd> own = EndOfSocket(socket, getsockname);
   const std::optional<TcpEnd> other = EndOfSocket(socket, getpeername);
   if (!own || !other) return std::nullopt;
-  const std::optional<inet_diag_msg> found = LookUpSocket(*other, *own);
-  // A closed socket has no inode, and the kernel reports root as its owner.
-  if (!found || found->idiag_inode == 0 || CanBeUnmapped(found->idiag_uid)) return std::nullopt;
-  const inet_diag_sockid& id = found->id;
-  if (MakeTcpEnd(found->idiag_family, id.idiag_src, id.idiag_sport) != other ||
-      MakeTcpEnd(found->idiag_family, id.idiag_dst, id.idiag_dport) != own) {
-    return std::nullopt;
-  }
+  const std::optional<ListedSocket> found = LookUpSocket(*other, *own);
+  if (!found || !found->IsOpen(*other, *own) || CanBeUnmapped(found->user)) return std::nullopt;
   // After a reset, another user's connection can have got the same ports.
   if (EndOfSocket(socket, getpeername) != other) return std::nullopt;
-  return found->idiag_uid;
+  return found->user;
 }
 
 }  // namespace decentd

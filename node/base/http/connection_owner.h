@@ -9,7 +9,7 @@ namespace decentd {
 
 // The user of the other end of `socket`. No value if the kernel does not know it: the other end is
 // closed, is on another machine or in another network namespace, or belongs to a user outside this
-// user namespace. Needs the address family AF_NETLINK.
+// user namespace.
 std::optional<uid_t> OwnerOfOtherEnd(int socket);
 
 }  // namespace decentd

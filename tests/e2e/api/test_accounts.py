@@ -1,6 +1,7 @@
 """A node without API keys accepts only its own user and root."""
 
 import contextlib
+import itertools
 import json
 import os
 import pathlib
@@ -32,6 +33,22 @@ assert ctypes.CDLL(None).unshare(0x10000000) == 0
 os.write(go, b"x")
 assert os.wait()[1] == 0
 os.execvp(sys.argv[2], sys.argv[2:])
+"""
+# Runs a command for which socket(AF_NETLINK) fails, as under gVisor. See seccomp(2).
+WITHOUT_NETLINK = """
+import ctypes, errno, os, platform, socket, struct, sys
+load, jump_if_equal, end, allow, fail = 0x20, 0x15, 0x06, 0x7FFF0000, 0x50000
+call = {"x86_64": 41, "aarch64": 198}[platform.machine()]
+steps = [(load, 0, 0, 0), (jump_if_equal, 0, 3, call),
+         (load, 0, 0, 16), (jump_if_equal, 0, 1, socket.AF_NETLINK),
+         (end, 0, 0, fail | errno.EPROTONOSUPPORT), (end, 0, 0, allow)]
+code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in steps))
+program = ctypes.create_string_buffer(struct.pack("HP", len(steps), ctypes.addressof(code)))
+assert ctypes.CDLL(None).prctl(22, 2, program, 0, 0) == 0
+try:
+    socket.socket(socket.AF_NETLINK, socket.SOCK_DGRAM)
+except OSError:
+    os.execvp(sys.argv[1], sys.argv[1:])
 """
 
 
@@ -98,10 +115,11 @@ class Accounts(unittest.TestCase):
 
     def test_another_account_neither_reads_nor_asks(self):
         self.node.configure(log={"level": "debug"})
-        for listen, self.host in ADDRESSES:
-            with self.subTest(self.host):
+        sandboxes = (), ("python3", "-c", WITHOUT_NETLINK)
+        for sandbox, (listen, self.host) in itertools.product(sandboxes, ADDRESSES):
+            with self.subTest(self.host, has_netlink=not sandbox):
                 self.listen_at(listen)
-                self.start()
+                self.start(sandbox=sandbox)
                 self.check_only(NODE_USER)
                 for path in "/healthz", "/readyz", "/":
                     self.assertEqual(self.call(OTHER_USER, path), (200, None))
