@@ -20,6 +20,7 @@
 #include "node/core/message.h"
 #include "node/core/roster.h"
 #include "node/questions/asking/inquiry.h"
+#include "node/questions/asking/own_nodes.h"
 #include "node/questions/documents/document.h"
 
 namespace decentd {
@@ -95,6 +96,7 @@ struct RequestContext {
   std::optional<MemberList> member_limit{};  // of the client's API key
   // Pictures keep their metadata, because the client compares them with those of the proof.
   bool exact_pictures = false;
+  OwnNodes own_nodes{};
 };
 
 // Throws Refused.

@@ -86,8 +86,8 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   ChatRequest request;
   const auto [name, choice] = SplitChoice(council);
   if (!SelectModel(context.roster, name, request)) RefuseModel(council);
-  ApplyChoice(context.roster, choice, request);
-  ApplyChoice(context.roster, ReadChoice(body["members"]), request);
+  ApplyChoice(context.roster, context.own_nodes, choice, request);
+  ApplyChoice(context.roster, context.own_nodes, ReadChoice(body["members"]), request);
   if (context.member_limit) request.Limit(*context.member_limit);
   if (!body["merge_from"]) AskLoneMemberAsSolo(context.roster, request);
   request.model = Utf8Prefix(model ? model.Text() : council, limits::kMaxModelNameBytes);

@@ -64,8 +64,9 @@ std::optional<ApiError> MisplacedChoiceError(const Json& body, std::string_view 
                   .code = "unsupported_parameter"};
 }
 
-void ApplyChoice(const Roster& roster, const Choice& choice, NewQuery& query) {
-  const absl::Status status = query.Choose(&roster, choice);
+void ApplyChoice(const Roster& roster, const OwnNodes& own, const Choice& choice, NewQuery& query) {
+  absl::Status status = own.CheckNames(roster, choice);
+  if (status.ok()) status = query.Choose(&roster, choice);
   if (!status.ok()) throw Refused{ChoiceError(status)};
 }
 

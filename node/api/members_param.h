@@ -8,6 +8,7 @@
 #include "node/api/error_reply.h"
 #include "node/api/json_request.h"
 #include "node/questions/asking/new_query.h"
+#include "node/questions/asking/own_nodes.h"
 
 namespace decentd {
 
@@ -20,7 +21,7 @@ Choice ReadChoice(const Param& members);
 std::optional<ApiError> MisplacedChoiceError(const Json& body, std::string_view url_query);
 
 // NewQuery::Choose, which throws Refused.
-void ApplyChoice(const Roster& roster, const Choice& choice, NewQuery& query);
+void ApplyChoice(const Roster& roster, const OwnNodes& own, const Choice& choice, NewQuery& query);
 
 // For the errors of node/questions/asking/choice.h.
 ApiError ChoiceError(const absl::Status& status);

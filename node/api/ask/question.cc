@@ -295,7 +295,8 @@ RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const P
           .find_proof = bound(FindProof),
           .find_noted = bound(FindNoted),
           .members_at_upgrade = access.members_at_upgrade,
-          .member_limit = access.limits->LimitsOf(client).members};
+          .member_limit = access.limits->LimitsOf(client).members,
+          .own_nodes = access.own_nodes};
 }
 
 void Submit(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,

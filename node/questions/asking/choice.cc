@@ -103,6 +103,18 @@ absl::StatusOr<NodeIndex> FindWantedMember(const Roster& roster, std::string_vie
   return not_found("no member has the name or model " + QuotedName(wanted));
 }
 
+NodeSet MembersBehindName(const Roster& roster, const WantedMember& wanted) {
+  const std::string name = LowerCase(Trim(wanted.name));
+  const std::optional<NodeIndex> named = roster.FindName(name);
+  NodeSet behind;
+  if (wanted.model || !named) return behind;
+  ChoosableIn(roster).ForEach([&](NodeIndex member) {
+    const std::string_view family = WithoutServerMark(roster.node(member).model_family);
+    if (member != *named && NamesOfModel(family).contains(name)) behind.Add(member);
+  });
+  return behind;
+}
+
 Choice ParseChoice(std::string_view list) {
   MemberList choice;
   for (size_t comma = list.find(','); comma != list.npos && choice.size() < limits::kMaxNodes;

@@ -45,6 +45,9 @@ class Choice {
 // The one member with this name or model. Errors as for ResolveMembers.
 absl::StatusOr<NodeIndex> FindWantedMember(const Roster& roster, std::string_view wanted);
 
+// The other members whose model this word would choose, if it were no member's name.
+NodeSet MembersBehindName(const Roster& roster, const WantedMember& wanted);
+
 // Reads "alice, bob". The result has at least one name, which can be empty.
 Choice ParseChoice(std::string_view list);
 

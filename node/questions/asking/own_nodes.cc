@@ -43,6 +43,22 @@ absl::Status OwnNodes::Check(const Roster& roster, const Query& query) const {
                          : Concat("operators; send it to the node ", member.name)));
 }
 
+absl::Status OwnNodes::CheckNames(const Roster& roster, const Choice& choice) const {
+  for (const WantedMember& wanted : choice.list()) {
+    std::string own;
+    MembersBehindName(roster, wanted).ForEach([&](NodeIndex member) {
+      if (Has(roster.node(member).key)) own = roster.node(member).name;
+    });
+    if (own.empty()) continue;
+    const RosterNode& named = roster.node(roster.FindName(LowerCase(Trim(wanted.name))).value());
+    if (Has(named.key)) continue;
+    return InvalidArgument("'", named.name, "' is the name of another operator's node, but also fits ",
+                           "the model of your node ", own, ", so no model was asked; write '", own,
+                           "' for your model, or choose that node by its model");
+  }
+  return absl::OkStatus();
+}
+
 std::string SignChallenge(const Signer& node, const Digest& challenge) {
   return absl::BytesToHexString(node.Sign(kChallengeKind, challenge, ""));
 }

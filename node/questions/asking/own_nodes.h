@@ -10,6 +10,7 @@
 #include "crypto/signer.h"
 #include "node/core/message.h"
 #include "node/core/roster.h"
+#include "node/questions/asking/choice.h"
 
 namespace decentd {
 
@@ -24,6 +25,9 @@ struct OwnNodes {
   bool NeedsLocal(const Roster& roster, const Query& query) const;
   // PERMISSION_DENIED if other operators would read a question whose only member is an own node.
   absl::Status Check(const Roster& roster, const Query& query) const;
+  // INVALID_ARGUMENT if a word is the name of another operator's member, but also fits the model of
+  // an own node. A newcomer could otherwise attract private questions with its name.
+  absl::Status CheckNames(const Roster& roster, const Choice& choice) const;
 };
 
 // Proves to a client that an API belongs to a roster's node. The value is hexadecimal.

@@ -336,7 +336,8 @@ void AddMcpCommand(CLI::App& app, Context& context) {
     if (!options->members.empty()) {
       const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(*options);
       if (!setup.ok()) return context.Fail(setup.status());
-      const absl::StatusOr<MemberList> limit = ResolveLimit(options->members, setup->trusted());
+      const absl::StatusOr<MemberList> limit =
+          ResolveLimit(*options, options->members, setup->trusted());
       if (!limit.ok()) return context.Fail(ExitCode::kUsage, limit.status());
       options->member_limit = *limit;
     }

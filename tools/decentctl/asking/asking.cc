@@ -295,7 +295,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
   }
 }
 
-absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, NewQuery& query) {
+absl::Status ApplyModelFlag(const OnlineOptions& options, const std::string& model,
+                            const Roster* roster, NewQuery& query) {
   if (model.empty()) return absl::OkStatus();
   if (model == kModelName) return query.Choose(roster, Choice::All());
   if (roster == nullptr) return InvalidArgument("--model needs a trusted roster; use --roster");
@@ -303,19 +304,26 @@ absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, NewQ
   if (SplitSuffixes(name).name == kCheckModelName) {
     return InvalidArgument("--model: ", name, " is for other programs; use 'decentctl check'");
   }
-  if (SelectModel(*roster, name, query)) return query.Choose(roster, choice);
   // The council's names come first, so a member cannot attract questions with its model's name.
-  absl::Status chosen = query.Choose(roster, ParseChoice(model));
-  if (chosen.ok()) return chosen;
+  const bool of_council = SelectModel(*roster, name, query);
+  const Choice wanted = of_council ? choice : ParseChoice(model);
+  if (absl::Status clear = CheckNamesAtNodes(options, *roster, wanted); !clear.ok()) return clear;
+  absl::Status chosen = query.Choose(roster, wanted);
+  if (chosen.ok() || of_council) return chosen;
   std::vector<std::string> names = ModelNames(*roster);
   std::erase(names, kCheckModelName);
   return InvalidArgument("--model: ", PrintableLine(MessageOf(chosen)), ". The council also has ",
                          absl::StrJoin(names, ", "));
 }
 
-absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,
-                              NewQuery& query) {
-  return query.Choose(roster, members.empty() ? Choice::Absent() : ParseChoice(Join(members, ",")));
+absl::Status ApplyMembersFlag(const OnlineOptions& options, const std::vector<std::string>& members,
+                              const Roster* roster, NewQuery& query) {
+  if (members.empty()) return absl::OkStatus();
+  const Choice choice = ParseChoice(Join(members, ","));
+  if (roster != nullptr) {
+    if (absl::Status clear = CheckNamesAtNodes(options, *roster, choice); !clear.ok()) return clear;
+  }
+  return query.Choose(roster, choice);
 }
 
 // ApplyMembersFlag splits the list. CLI11 would drop empty names, and an empty variable of the
@@ -337,8 +345,8 @@ std::variant<PreparedInquiry, ExitCode> PrepareInquiry(const Context& context, A
   absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
   if (!setup.ok()) return context.Fail(setup.status());
   if (setup->roster) CompleteMemberWords(context, *setup->roster, options);
-  absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request);
-  if (known.ok()) known = ApplyMembersFlag(options.members, setup->trusted(), *request);
+  absl::Status known = ApplyModelFlag(options, options.model, setup->trusted(), *request);
+  if (known.ok()) known = ApplyMembersFlag(options, options.members, setup->trusted(), *request);
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
   ApplyLimits(options, *setup, *request);
   if (setup->roster && !options.merge_from && !options.checks) {

@@ -27,15 +27,16 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
 
 // SelectModel for the flag --model. An empty name changes nothing, and "decent" chooses all
 // members. `roster`: the trusted one, or null.
-absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, NewQuery& query);
+absl::Status ApplyModelFlag(const OnlineOptions& options, const std::string& model,
+                            const Roster* roster, NewQuery& query);
 inline constexpr char kModelFlagHelp[] =
     "Ask only the member with this model or name. Or choose how the council is asked: decent (all "
     "members), decent-auto (more members only if needed), decent-merge (combines the answers), "
     "decent-guarded (one judge can hold a tool call), decent-review or decent-K (K members)";
 
 // NewQuery::Choose for the flag --members.
-absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,
-                              NewQuery& query);
+absl::Status ApplyMembersFlag(const OnlineOptions& options, const std::vector<std::string>& members,
+                              const Roster* roster, NewQuery& query);
 void AddMembersOption(CLI::App* command, std::vector<std::string>& members);
 inline constexpr char kMembersFlagHelp[] =
     "Only these members answer and judge, by name or model. Only their providers receive the "

@@ -1,8 +1,10 @@
 #include "tools/decentctl/asking/member_limit.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "node/base/text/text.h"
+#include "node/questions/asking/own_nodes.h"
 
 namespace decentd {
 
@@ -16,10 +18,35 @@ void AddLimitOption(CLI::App* command, std::vector<std::string>& members, const 
       ->allow_extra_args(false);
 }
 
-absl::StatusOr<MemberList> ResolveLimit(const std::vector<std::string>& members,
+absl::Status CheckNamesAtNodes(const OnlineOptions& options, const Roster& roster,
+                               const Choice& choice) {
+  const auto ambiguous = std::ranges::find_if(choice.list(), [&](const WantedMember& one) {
+    return !MembersBehindName(roster, one).Empty();
+  });
+  if (ambiguous == choice.list().end()) return absl::OkStatus();
+  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, Invocation());
+  if (!setup.ok()) return setup.status();
+  for (const auto& client : setup->clients) {
+    const absl::StatusOr<NodeStatus> status = client->GetStatus();
+    if (!status.ok()) {
+      return InvalidArgument("'", Trim(ambiguous->name), "' is a member's name, but also fits a model ",
+                             "that can be yours, and ", client->url(), " does not reply");
+    }
+    const std::optional<NodeIndex> self = roster.FindName(status->name);
+    if (!self) continue;
+    const OwnNodes own{roster.node(*self).key, status->own_peers};
+    if (absl::Status clear = own.CheckNames(roster, choice); !clear.ok()) return clear;
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<MemberList> ResolveLimit(const OnlineOptions& options,
+                                        const std::vector<std::string>& members,
                                         const Roster* roster) {
   if (roster == nullptr) return InvalidArgument("--members needs a trusted roster; use --roster");
-  return ResolveMembers(*roster, ParseChoice(Join(members, ",")).list());
+  const Choice choice = ParseChoice(Join(members, ","));
+  if (absl::Status clear = CheckNamesAtNodes(options, *roster, choice); !clear.ok()) return clear;
+  return ResolveMembers(*roster, choice.list());
 }
 
 void ApplyLimits(const OnlineOptions& options, const OnlineSetup& setup, NewQuery& query) {

@@ -34,7 +34,7 @@ absl::Status ChooseReceivers(const Git& git, const AskOptions& options, OtherMem
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
   if (!setup.ok()) return setup.status();
   NewQuery query;
-  absl::Status valid = ApplyMembersFlag(options.members, setup->trusted(), query);
+  absl::Status valid = ApplyMembersFlag(options, options.members, setup->trusted(), query);
   if (valid.ok()) valid = CheckChoice(*setup->roster, query);
   if (!valid.ok()) return valid;
   const Audience chosen = AudienceOf(*setup->roster, query);

@@ -429,7 +429,8 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
   request.cost_limits = options.cost_limits;
   request.SetText(
       Transcript::OfRequest(division.Question({&division.pieces().front()}, Extent::kFunctions)));
-  if (absl::Status known = ApplyMembersFlag(options.members, roster, request); !known.ok()) {
+  if (absl::Status known = ApplyMembersFlag(options, options.members, roster, request);
+      !known.ok()) {
     return context.Fail(ExitCode::kUsage, known);
   }
   PutSilentNodesLast(*setup);

@@ -253,8 +253,8 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   }
   const Roster& roster = **trusted;
   options.base.wait_for_all = !options.no_wait;
-  absl::Status known = ApplyModelFlag(options.model, &roster, options.base);
-  if (known.ok()) known = ApplyMembersFlag(options.members, &roster, options.base);
+  absl::Status known = ApplyModelFlag(options, options.model, &roster, options.base);
+  if (known.ok()) known = ApplyMembersFlag(options, options.members, &roster, options.base);
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
   options.base.SetText(Transcript::OfRequest({}));  // each row brings its own
   if (!options.offline) {

@@ -18,6 +18,7 @@
 #include "node/config/key_file.h"
 #include "node/config/key_limits.h"
 #include "node/config/roster_file.h"
+#include "node/questions/asking/own_nodes.h"
 #include "storage/directory_lock.h"
 #include "tools/decentctl/asking/member_limit.h"
 #include "tools/decentctl/asking/receivers.h"
@@ -175,7 +176,13 @@ absl::StatusOr<KeySettings> ResolvedSettings(const AccessRun& run) {
   if (run.arguments.members.empty()) return settings;
   const absl::StatusOr<Roster> roster = LoadRoster(run.nodes.front().config.roster);
   if (!roster.ok()) return roster.status();
-  const absl::StatusOr<MemberList> members = ResolveLimit(run.arguments.members, &*roster);
+  const NodeConfig& config = run.nodes.front().config;
+  const Choice choice = ParseChoice(Join(run.arguments.members, ","));
+  if (const std::optional<NodeIndex> self = roster->FindName(config.name)) {
+    const OwnNodes own{roster->node(*self).key, config.own_peers};
+    if (absl::Status clear = own.CheckNames(*roster, choice); !clear.ok()) return clear;
+  }
+  const absl::StatusOr<MemberList> members = ResolveMembers(*roster, choice.list());
   if (!members.ok()) return members.status();
   settings["members"] = FormatKeyMembers(*members);
   return settings;
