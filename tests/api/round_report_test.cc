@@ -163,7 +163,10 @@ TEST_F(RoundReportTest, EachDetailOnlyAddsToTheJson) {
                                               "/missing_agents"));
   EXPECT_THAT(added(ReportDetail::kMembers, ReportDetail::kUnscored),
               ElementsAre("/unscored_answers"));
-  EXPECT_THAT(added(ReportDetail::kUnscored, ReportDetail::kTexts),
+  EXPECT_THAT(added(ReportDetail::kUnscored, ReportDetail::kExplained),
+              ::testing::UnorderedElementsAre("/board", "/accepted", "/uncompared",
+                                              "/only_texts_compared", "/too_long"));
+  EXPECT_THAT(added(ReportDetail::kExplained, ReportDetail::kTexts),
               ::testing::Contains("/agents/0/answer/content"));
 }
 

@@ -4,6 +4,7 @@
 #include "node/core/second_pass.h"
 #include "node/proof/checked_before_storing.h"
 #include "node/proof/delivery.h"
+#include "node/proof/merge.h"
 
 namespace decentd {
 
@@ -78,6 +79,20 @@ std::string Proofs::Account(const RoundId& round, ReportDetail detail) {
   std::string account = Dump(DecentJson(**bundle, detail));
   accounts_.Add(key, account, account.size());
   return account;
+}
+
+absl::StatusOr<std::string> Proofs::AccountAfter(const RoundId& first, const RoundId& second) {
+  const absl::StatusOr<Bundle> own = Read(first);
+  if (!own.ok()) return own.status();
+  const absl::StatusOr<Bundle> later = Read(second);
+  if (!later.ok()) return later.status();
+  if (absl::Status checked = CheckSecondPass(**own, **later); !checked.ok()) return checked;
+  InquiryResult result = ResultOfOneRound(*own);
+  result.bill += BillOf(**later);
+  result.later_round = second;
+  result.later = *later;
+  result.Derive();
+  return Dump(DecentJson(ReportOf(result), ReportDetail::kExplained));
 }
 
 }  // namespace decentd

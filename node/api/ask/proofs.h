@@ -40,6 +40,9 @@ class Proofs {
   // The same for a single round, on the caller's thread: for workers.
   absl::StatusOr<Bundle> Read(const RoundId& round);
   std::string Account(const RoundId& round, ReportDetail detail = ReportDetail::kUnscored);
+  // The explained account of a round after its second pass, which can lower its level.
+  // INVALID_ARGUMENT if `second` is no second pass of this round.
+  absl::StatusOr<std::string> AccountAfter(const RoundId& first, const RoundId& second);
   // Also adds the ending. It does not verify the signatures again, which would be most of the
   // work of a long list.
   void AddLevel(RoundSummary& round);

@@ -132,6 +132,28 @@ ApiError NoProof(const absl::Status& status, const RoundId& round) {
   return error;
 }
 
+// The object `decent` of one round, in the detail that the call's parameters request.
+std::variant<std::string, ApiError> RequestedAccount(const ApiAccess& access, const Call& call,
+                                                     const RoundId& round) {
+  ReportDetail detail = ReportDetail::kUnscored;
+  for (const auto& [name, value] : QueryParameters(call.exchange->request().query)) {
+    if (name == "explain" && value == "true") detail = ReportDetail::kExplained;
+    if (name != "second_pass") continue;
+    ApiError invalid{.message = "'second_pass' must be the id of a second pass of this round",
+                     .param = name,
+                     .code = "invalid_value"};
+    const std::optional<Digest> digest = Digest::FromHex(value);
+    if (!digest) return invalid;
+    const RoundId second{*digest};
+    if (!MayRead(access, call.client, second)) return NotOwnRound(second);
+    absl::StatusOr<std::string> account = access.proofs->AccountAfter(round, second);
+    if (absl::IsInvalidArgument(account.status())) return invalid;
+    if (!account.ok()) return NoProof(account.status(), second);
+    return *std::move(account);
+  }
+  return access.proofs->Account(round, detail);
+}
+
 void ReplyWithPage(const ApiAccess& access, const Call& call, const Page& page,
                    absl::StatusOr<FoundRounds> found) {
   if (!found.ok()) return call.exchange->Reply(ErrorReply(FromStatus(found.status())));
@@ -264,10 +286,13 @@ void RoundReplies::One(const Call& call) const {
   if (!summary.ok()) return call.exchange->Reply(ErrorReply(OfRound(summary.status(), *round)));
   const absl::StatusOr<std::vector<StoredEvidence>> evidence = access_.council.EvidenceOf(*round);
   if (!evidence.ok()) return call.exchange->Reply(ErrorReply(OfRound(evidence.status(), *round)));
-  const std::string account = access_.proofs->Account(*round);
+  const std::variant<std::string, ApiError> account = RequestedAccount(access_, call, *round);
+  if (const auto* error = std::get_if<ApiError>(&account)) {
+    return call.exchange->Reply(ErrorReply(*error));
+  }
   access_.proofs->AddLevel(*summary);
   HttpReply reply;
-  reply.body = RoundJson(*summary, account, *evidence, access_.roster());
+  reply.body = RoundJson(*summary, std::get<std::string>(account), *evidence, access_.roster());
   call.exchange->Reply(std::move(reply));
 }
 

@@ -2,8 +2,7 @@
 //
 //   proof -> the sheets that have read the given text -> members that share or differ -> outcome
 //
-// The outcome is not signed, and ignores the signed reply. The chat derives the same from its own
-// proof (tools/dashboard/proof). Pure, thread-safe.
+// The outcome is not signed, and ignores the signed reply. Pure, thread-safe.
 #pragma once
 
 #include <cstddef>

@@ -6,11 +6,14 @@
 
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
+#include "node/proof/too_long.h"
+#include "node/proof/uncompared.h"
 #include "node/questions/report/check_report.h"
 #include "node/questions/report/choice_report.h"
 #include "node/questions/report/disagreement.h"
 #include "node/questions/report/merge_report.h"
 #include "node/questions/report/review_report.h"
+#include "node/questions/report/scoreboard_words.h"
 #include "node/questions/report/summary.h"
 
 namespace decentd {
@@ -171,6 +174,37 @@ Json PicturesJson(const Query& query) {
     }
   }
   return pictures;
+}
+
+// The members whose answer enough judges have read and accepted.
+Json AcceptedJson(const RoundReport& report) {
+  Json names = Json::array();
+  for (size_t i = 0; i < report.ranking.size(); ++i) {
+    if (AcceptanceByReaders(report.proof, i) != Acceptance::kAccepted) continue;
+    names.push_back(report.answers[i].name);
+  }
+  return names;
+}
+
+Json UncomparedJson(const RoundReport& report) {
+  Json names = Json::array();
+  if (report.winner == nullptr) return names;
+  for (const size_t i : UncomparedAnswers(report.proof)) names.push_back(report.answers[i].name);
+  return names;
+}
+
+Json TooLongJson(const CheckedBundle& proof) {
+  const std::vector<std::string> authors = AuthorsOfTooLongAnswers(proof);
+  if (authors.empty()) return {};
+  return {{"agents", authors}, {"message", TooLongWarning(proof)}};
+}
+
+void AddExplanation(const RoundReport& report, Json& json) {
+  json["board"] = ScoreboardJson(ScoreboardOf(report));
+  json["accepted"] = AcceptedJson(report);
+  json["uncompared"] = UncomparedJson(report);
+  json["only_texts_compared"] = report.unread;
+  json["too_long"] = TooLongJson(report.proof);
 }
 
 void SetBill(const Bill& bill, Json& report) {
@@ -351,7 +385,9 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
     }
     json["check"] = CheckJson(*check);
     if (detail >= ReportDetail::kMembers) json["check"]["text"] = bundle.query.parent->winner;
+    if (detail >= ReportDetail::kExplained) json["check"]["markdown"] = CheckMarkdown(report);
   }
+  if (detail >= ReportDetail::kExplained) AddExplanation(report, json);
   if (bundle.query.review) {
     const FindingList list = FindingsOf(bundle);
     json["findings"] = FindingsJson(list, detail >= ReportDetail::kMembers);

@@ -12,9 +12,10 @@ namespace decentd {
 // Each level includes the levels before it.
 enum class ReportDetail : uint8_t {
   kResult,
-  kMembers,   // what each member has sent and signed
-  kUnscored,  // the answers of a failed round, up to 256 KiB each
-  kTexts,     // the texts and calls of all answers
+  kMembers,    // what each member has sent and signed
+  kUnscored,   // the answers of a failed round, up to 256 KiB each
+  kExplained,  // all that a page shows beside the proof, such as the scoreboard
+  kTexts,      // the texts and calls of all answers
 };
 
 // The object "decent". Its "usage" is OpenAI's, summed over the agents. Tokens and costs that an

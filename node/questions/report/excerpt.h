@@ -1,5 +1,4 @@
-// The beginning of an answer on one line, for a list of results. tools/dashboard/proof/excerpt.js
-// has the same rules. Pure, thread-safe.
+// The beginning of an answer on one line, for a list of results. Pure, thread-safe.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // The scoreboard of a round: the scores that the rule has read, and the step that has decided.
-// tools/dashboard/proof/scoreboard.js is its twin in the browser. Pure, thread-safe.
+// Pure, thread-safe.
 //
 // Scores are points, rounded down to tenths, so that 14.96 does not read as 15.
 #pragma once

@@ -198,6 +198,18 @@ Json JudgeJson(const Scoreboard::Judge& judge) {
           {"ranks_only", judge.ranks_only}};
 }
 
+Json LegendJson(const ScoreboardWords::Legend& line) {
+  return {{"mark", line.mark}, {"text", line.text}};
+}
+
+Json WordsJson(const ScoreboardWords& words) {
+  return {{"caption", words.caption},
+          {"sentence", words.sentence},
+          {"notes", words.notes},
+          {"legend", ArrayOf(words.legend, LegendJson)},
+          {"others", OrNull(words.others)}};
+}
+
 }  // namespace
 }  // namespace board_words
 
@@ -214,33 +226,28 @@ ScoreboardWords ScoreboardInWords(const Scoreboard& board, const MemberLabel& la
 }
 
 Json ScoreboardJson(const std::optional<Scoreboard>& board) {
-  using board_words::ArrayOf, board_words::StepJson;
+  using board_words::ArrayOf, board_words::StepJson, board_words::WordsJson;
   if (!board) return {};
-  const ScoreboardWords words =
-      ScoreboardInWords(*board, [](const std::string& name) { return name; });
   const auto score = [](const JudgeRemark& one) {
     return Json{{"agent", one.judge}, {"score", one.points}};
   };
-  const auto line = [](const ScoreboardWords::Legend& one) {
-    return Json{{"mark", one.mark}, {"text", one.text}};
-  };
-  return {{"rule", RuleName(board->rule)},
-          {"reads", board->rule == Rule::kMembersFirst ? "overall" : "criteria"},
-          {"column", OrNull(board->column)},
-          {"criteria", board->criteria},
-          {"asked", board->asked},
-          {"judges", ArrayOf(board->judges, board_words::JudgeJson)},
-          {"rows", ArrayOf(board->rows, board_words::RowJson)},
-          {"absent", board->absent},
-          {"steps", ArrayOf(board->steps, StepJson)},
-          {"doubts", ArrayOf(board->doubts, StepJson)},
-          {"open_criteria", board->open_criteria},
-          {"other_judges", ArrayOf(board->other_judges, score)},
-          {"caption", words.caption},
-          {"sentence", words.sentence},
-          {"notes", words.notes},
-          {"legend", ArrayOf(words.legend, line)},
-          {"others", OrNull(words.others)}};
+  Json json = {{"rule", RuleName(board->rule)},
+               {"reads", board->rule == Rule::kMembersFirst ? "overall" : "criteria"},
+               {"column", OrNull(board->column)},
+               {"criteria", board->criteria},
+               {"asked", board->asked},
+               {"judges", ArrayOf(board->judges, board_words::JudgeJson)},
+               {"rows", ArrayOf(board->rows, board_words::RowJson)},
+               {"absent", board->absent},
+               {"steps", ArrayOf(board->steps, StepJson)},
+               {"doubts", ArrayOf(board->doubts, StepJson)},
+               {"open_criteria", board->open_criteria},
+               {"other_judges", ArrayOf(board->other_judges, score)}};
+  const auto plain = [](const std::string& name) { return name; };
+  const auto in_braces = [](const std::string& name) { return Concat("{", name, "}"); };
+  json.update(WordsJson(ScoreboardInWords(*board, plain)));
+  json["templates"] = WordsJson(ScoreboardInWords(*board, in_braces));
+  return json;
 }
 
 }  // namespace decentd

@@ -1,5 +1,5 @@
-// The words of a scoreboard, and its JSON. tools/dashboard/proof/scoreboard_words.js has the same
-// words. They contain no text of a member, apart from the labels. Pure, thread-safe.
+// The words of a scoreboard, and its JSON. They contain no text of a member, apart from the labels.
+// Pure, thread-safe.
 #pragma once
 
 #include <optional>
@@ -26,7 +26,8 @@ struct ScoreboardWords {
 
 ScoreboardWords ScoreboardInWords(const Scoreboard& board, const MemberLabel& label);
 
-// The board and its words, with the members' names.
+// The board and its words, with the members' names. `templates` has the same words with each name
+// in braces, so that a page can insert its own labels.
 Json ScoreboardJson(const std::optional<Scoreboard>& board);
 
 }  // namespace decentd

@@ -37,42 +37,93 @@ const char* ObjectorsInWords(const ReportedConfidence& confidence) {
   return confidence.objections.size() == 1 ? ", but a judge objects" : ", but judges object";
 }
 
-std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& claim,
-                       size_t answers) {
-  if (!confidence.level) return "";
-  const std::string level = Concat(ConfidenceName(*confidence.level), " confidence: ");
-  const std::string count = Concat(level, confidence.agreeing, " of ", confidence.asked);
+// Why an answer has its level, in the two wordings of a summary.
+struct LevelCause {
+  std::string in_headline{};
+  std::string in_line = in_headline;
+};
+
+// A line counts the answers instead of the asked members, so that an absence does not read as a
+// disagreement. `only`: "only ", or empty.
+std::string AgreementInLine(const ReportedConfidence& confidence, int answers,
+                            const std::string& result, const char* only = "") {
+  if (confidence.agreeing == 1) {
+    return answers == 1 ? "the only answer" : "no other answer has this result";
+  }
+  std::string share = answers == 2 ? "both" : Concat("all ", answers);
+  if (confidence.agreeing < answers) share = Concat(only, confidence.agreeing, " of ", answers);
+  return Concat(share, answers < confidence.asked ? " answers" : "", " agree on ", result);
+}
+
+// `place`: of an answer that has no result to compare, such as "best of 3".
+LevelCause CauseOfEssay(const ReportedConfidence& confidence, const std::string& place) {
+  const std::string words = place + ObjectorsInWords(confidence);
+  return {words, confidence.objections.empty() ? words : place};
+}
+
+LevelCause CauseOfBasis(const ReportedConfidence& confidence, const std::string& claim,
+                        int answers) {
   // The members have not confirmed the rest of the text.
+  const std::string result = claim.empty() ? "the result" : InQuotes(claim);
   const std::string agree =
-      Concat(count, " agree on ", claim.empty() ? "the result" : InQuotes(claim));
+      Concat(confidence.agreeing, " of ", confidence.asked, " agree on ", result);
+  const std::string in_line = AgreementInLine(confidence, answers, result);
   switch (confidence.basis) {
     case Basis::kJudgesReject:
-      return "rejected by the judges";
+      return {};
     case Basis::kFewApprovals:
-      return level + "too few judges approve it";
+      return {"too few judges approve it"};
     case Basis::kWeakScores:
-      return level + "too few judges find it good";
+      return {"too few judges find it good"};
     case Basis::kOverturned:
-      return level + "the members share another result";
+      return {"the members share another result"};
     case Basis::kUnchecked:
-      return level + "not checked";
+      return {"not checked",
+              "not checked, because too few of these models are large enough to judge"};
     case Basis::kDifferingField:
-      return level + "the members differ in a field";
+      return {"the members differ in a field"};
     case Basis::kMerged:
-      return level + "merged answer";
+      return {"merged answer"};
     case Basis::kFewModels:
-      return agree + ", but few models";
+      return {agree + ", but few models", in_line + ", but few models"};
     case Basis::kObjection:
-      return agree + ObjectorsInWords(confidence);
+      return {agree + ObjectorsInWords(confidence), in_line};
     case Basis::kGoodScores:
-      return Concat(level, answers == 1 ? "the only answer" : Concat("best of ", answers),
-                    ObjectorsInWords(confidence));
+      return CauseOfEssay(confidence,
+                          answers == 1 ? "the only answer" : Concat("best of ", answers));
     case Basis::kDisagreement:
-      return confidence.agreeing == 1 ? level + "no other model agrees"
-                                      : agree + ", at least as many on another";
+      if (confidence.agreeing == 1) return {"no other model agrees", in_line};
+      return {agree + ", at least as many on another", in_line};
     default:
-      return agree;
+      return {agree, in_line};
   }
+}
+
+// `won`: the round in which the answer has won.
+LevelCause CauseInRound(const ReportedConfidence& confidence, const CheckedBundle& won) {
+  const size_t winner = WinnerIn(*won.aggregate);
+  const auto answers = static_cast<int>(won.input->answers.size());
+  const Basis basis = confidence.basis;
+  if (basis == Basis::kJudgesReject) return {SplitOfJudges(won)};
+  if (basis == Basis::kFewApprovals && ReluctantJudges(won.roster, *won.input, winner) > 0) {
+    return {"a judge prefers another answer"};
+  }
+  if (basis == Basis::kDisagreement && LeadsOtherResults(*won.aggregate)) {
+    return {Concat("only ", confidence.agreeing, " of ", confidence.asked, " agree"),
+            AgreementInLine(confidence, answers, "the result", "only ")};
+  }
+  if (basis == Basis::kDisagreement && !UncomparedAnswers(won).empty()) {
+    return {"agreement not measured"};
+  }
+  const bool has_calls = !AnswerAt(won, winner).tool_calls.empty();
+  return CauseOfBasis(confidence, has_calls ? "" : ClaimOfEnoughJudges(won, winner), answers);
+}
+
+std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& cause) {
+  if (confidence.basis == Basis::kJudgesReject) {
+    return cause.empty() ? "rejected by the judges" : "rejected: " + cause;
+  }
+  return Concat(ConfidenceName(*confidence.level), " confidence: ", cause);
 }
 
 std::string WarningOf(const ReportedConfidence& confidence) {
@@ -180,8 +231,7 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
     return std::nullopt;
   }
   const ReportedConfidence& confidence = report.confidence;
-  AnswerSummary summary{.headline = HeadlineOf(confidence, "", report.answers.size()),
-                        .warning = WarningOf(confidence),
+  AnswerSummary summary{.warning = WarningOf(confidence),
                         .detail = DetailOf(confidence),
                         .objections = confidence.objections};
   summary.objections.resize(
@@ -189,29 +239,16 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   summary.more_objections = confidence.objections.size() - summary.objections.size();
   // The round in which the delivered answer has won.
   const CheckedBundle* won = KeepsFirstWinner(report.proof.reply) ? report.earlier : &report.proof;
+  if (confidence.level) {
+    const auto answers = static_cast<int>(report.answers.size());
+    const LevelCause cause =
+        won == nullptr ? CauseOfBasis(confidence, "", answers) : CauseInRound(confidence, *won);
+    summary.headline = HeadlineOf(confidence, cause.in_headline);
+    summary.cause = cause.in_line;
+  }
   if (won == nullptr) return summary;
   const size_t winner = WinnerIn(*won->aggregate);
   const Answer& answer = AnswerAt(*won, winner);
-  const std::string claim = answer.tool_calls.empty() ? ClaimOfEnoughJudges(*won, winner) : "";
-  summary.headline = HeadlineOf(confidence, claim, won->input->answers.size());
-  if (const std::string split = SplitOfJudges(*won);
-      confidence.basis == Basis::kJudgesReject && !split.empty()) {
-    summary.headline = "rejected: " + split;
-  }
-  if (confidence.basis == Basis::kGoodScores && won->aggregate->tie > 0) {
-    summary.headline = Concat("medium confidence: one of ", won->aggregate->tie, " tied answers",
-                              ObjectorsInWords(confidence));
-  }
-  if (confidence.basis == Basis::kFewApprovals &&
-      ReluctantJudges(won->roster, *won->input, winner) > 0) {
-    summary.headline = "low confidence: a judge prefers another answer";
-  }
-  if (confidence.basis == Basis::kDisagreement && LeadsOtherResults(*won->aggregate)) {
-    summary.headline =
-        Concat("low confidence: only ", confidence.agreeing, " of ", confidence.asked, " agree");
-  } else if (confidence.basis == Basis::kDisagreement && !UncomparedAnswers(*won).empty()) {
-    summary.headline = "low confidence: agreement not measured";
-  }
   if (summary.objections.empty() && LengthInAnyScript(answer.text) > kLongAnswerLength) {
     summary.remark = TypicalRemark(*won, winner);
   }
@@ -226,10 +263,11 @@ Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary) {
   Json objections = Json::array(), others = Json::array();
   for (const JudgeRemark& one : summary->objections) objections.push_back(RemarkJson(one));
   for (const OtherResult& one : summary->other_results) others.push_back(OtherResultJson(one));
-  return {{"headline", OrNull(summary->headline)},       {"warning", OrNull(summary->warning)},
-          {"detail", OrNull(summary->detail)},           {"objections", std::move(objections)},
-          {"more_objections", summary->more_objections}, {"remark", RemarkJson(summary->remark)},
-          {"other_results", std::move(others)},          {"revisable", summary->revisable}};
+  return {{"headline", OrNull(summary->headline)}, {"cause", OrNull(summary->cause)},
+          {"warning", OrNull(summary->warning)},   {"detail", OrNull(summary->detail)},
+          {"objections", std::move(objections)},   {"more_objections", summary->more_objections},
+          {"remark", RemarkJson(summary->remark)}, {"other_results", std::move(others)},
+          {"revisable", summary->revisable}};
 }
 
 MemberLabel LabelWithModel(const Roster& roster) {

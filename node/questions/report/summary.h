@@ -1,5 +1,4 @@
-// The judges' findings that stand below an answer, in each front end. The chat derives the same
-// from its own proof (tools/dashboard/proof/summary.js). Pure, thread-safe.
+// The judges' findings that stand below an answer, in each front end. Pure, thread-safe.
 //
 // A faulty judge writes any reason and claim. So one judge's words always carry its name, and only
 // a claim of more judges than can be faulty stands without a name.
@@ -34,6 +33,7 @@ struct OtherResult {
 // All texts except `warning` can contain words of members.
 struct AnswerSummary {
   std::string headline{};  // medium confidence: 2 of 3 agree on "yes"; empty without a level
+  std::string cause{};     // all 3 agree on "yes"; for a line that counts the objections itself
   std::string warning{};   // the one line above an answer whose level is low or rejected
   std::string detail{};    // the differing fields, or the members' result after a merge
   std::vector<JudgeRemark> objections{};  // enough to include an honest judge's

@@ -1,7 +1,7 @@
 // A second pass can repair a fault that only one judge sees. The signed rule then keeps the first
 // winner, because this judge could be faulty. A person can read the repair and decide instead, so
 // the terminal and the chat show it as a proposal. It enters a conversation only by the user's
-// action. The chat has the same rule in tools/dashboard/proof/unconfirmed.js. Pure, thread-safe.
+// action. Pure, thread-safe.
 #pragma once
 
 #include <cstddef>

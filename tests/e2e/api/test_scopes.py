@@ -178,6 +178,15 @@ class Scopes(SharedCluster):
                 [one.call("GET", path)[0] for one in (self.erin, self.dana)], [200, 404]
             )
 
+    def test_another_keys_second_pass_stays_hidden(self):
+        merge = self.erin.call("POST", CHAT, question("Why?", model="decent-merge"))[2]["decent"]
+        first, second = (merge["merge"][one] for one in ("first_round", "second_round"))
+        path = "/v1/rounds/{}?second_pass=" + second
+        self.assertEqual(self.erin.call("GET", path.format(first))[0], 200)
+        # The status 400 would reveal that this round exists.
+        status, _, reply = self.dana.call("GET", path.format(self.secret))
+        self.assertEqual((status, error_code(reply)), (404, "round_not_found"))
+
     def test_the_query_of_another_nodes_round_grants_nothing(self):
         elsewhere = self.cluster.ask(SECRET, self.cluster.nodes[1])["round_id"]
         query = signed_query(self.cluster.export(elsewhere).read_bytes())

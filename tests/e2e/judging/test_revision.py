@@ -54,6 +54,34 @@ class Revision(PagesCouncil):
         self.models.recover()
         self.assertEqual(self.continued()[1], page(0))
 
+    def test_the_report_of_a_round_can_include_its_second_pass(self):
+        self.models.find_bug(1)
+        first, other = self.first(), self.first(model="decent-3")
+        revised = self.chat(merge_from=first)["decent"]
+        second = revised["merge"]["second_round"]
+
+        def get(query):
+            return self.cluster.call("GET", f"/v1/rounds/{first}?{query}")
+
+        plain, alone, both = (
+            get(query)[2]["decent"] for query in ("", "explain=true", f"second_pass={second}")
+        )
+        added = {"board", "accepted", "uncompared", "only_texts_compared", "too_long"}
+        self.assertEqual((set(alone) - set(plain), added & set(revised)), (added, set()))
+        self.assertEqual(alone["board"]["rows"][0]["agent"], alone["winner"])
+        self.assertIn(alone["winner"], alone["accepted"])
+        self.assertEqual([one["summary"]["revisable"] for one in (alone, both)], [True, False])
+        for part in "round_id", "confidence", "summary", "merge":
+            self.assertEqual(both[part], revised[part])
+        self.assertIsNotNone(both["merge"]["unconfirmed"])
+        for wrong, expected in [
+            (other, (400, "invalid_value")),
+            ("abc", (400, "invalid_value")),
+            ("0" * 64, (404, "bundle_not_found")),
+        ]:
+            status, _, reply = get(f"second_pass={wrong}")
+            self.assertEqual((status, error_code(reply)), expected)
+
     def test_only_the_round_s_members_are_asked(self):
         self.revise(self.first(members=["alice", "bob", "dave"]))
         self.continued()

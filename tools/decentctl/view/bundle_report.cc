@@ -14,7 +14,6 @@
 #include "node/questions/report/decent_json.h"
 #include "node/questions/report/merge_report.h"
 #include "node/questions/report/review_report.h"
-#include "node/questions/report/scoreboard_words.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/quoted_text.h"
@@ -355,7 +354,6 @@ Json RoundAsJson(const RoundReport& report) {
   json["answer"] = report.has_answer() ? Json(report.delivery.reply.text) : Json();
   json["tool_calls"] = ProposedCallsJson(report.delivery.reply.tool_calls);
   json["checks"] = ChecksAsJson(report.proof.checks);
-  json["board"] = ScoreboardJson(ScoreboardOf(report));
   return json;
 }
 
