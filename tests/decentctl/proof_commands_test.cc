@@ -49,7 +49,9 @@ TEST_F(ProofCommandsTest, VerifyPrintsAllChecks) {
 TEST_F(ProofCommandsTest, VerifyNeedsAProofOrAFileForThePage) {
   EXPECT_EQ(Run({"verify"}), ExitCode::kUsage);
   EXPECT_EQ(Offline({"verify"}), ExitCode::kUnreachable) << "asks for the council's last round";
-  EXPECT_EQ(Offline({"verify", Path("round.bundle"), "--page", Path("a.html")}), ExitCode::kUsage);
+  const std::vector<std::string> with_proof{"verify", Path("round.bundle"), "--page", Path("a.html")};
+  EXPECT_EQ(Offline(with_proof), ExitCode::kNotAuthenticated);
+  EXPECT_EQ(Offline(with_proof), ExitCode::kError) << "exists";
   EXPECT_EQ(Offline({"verify", "--page", Path("verify.html")}), ExitCode::kOk) << err;
   EXPECT_EQ(Offline({"verify", "--page", Path("verify.html")}), ExitCode::kError) << "exists";
 }

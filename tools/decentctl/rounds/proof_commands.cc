@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <memory>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "node/base/text/embedded_file.h"
 #include "node/base/text/text.h"
 #include "node/config/files.h"
@@ -10,6 +12,7 @@
 #include "node/core/second_pass.h"
 #include "node/proof/facts.h"
 #include "node/questions/asking/proof_file.h"
+#include "node/questions/report/decent_json.h"
 #include "node/questions/report/merge_report.h"
 #include "node/questions/report/receipt_json.h"
 #include "tools/decentctl/asking/stored_round.h"
@@ -37,6 +40,7 @@ using Json = nlohmann::ordered_json;
 struct ProofOptions : TrustOptions {
   std::string bundle = kLastRound, rule, page;
   bool json = false, explain = false, details = false;
+  bool has_bundle = false;  // the command line names it
 };
 
 using LoadedProof = std::variant<InquiryResult, CheckedReceipt, ExitCode>;
@@ -153,6 +157,17 @@ ExitCode NeedsBundle(const Context& context, const CheckedReceipt& receipt) {
                                    "'decentctl rounds export ", receipt.round.Hex(), "'"));
 }
 
+// The offline page, with this proof and its report in place of the template's `null`.
+std::string PageWithProof(const InquiryResult& result) {
+  const Json embedded = {{"proof", absl::Base64Escape(ProofFileOf(result))},
+                         {"report", DecentJson(ReportOf(result), ReportDetail::kExplained)}};
+  // A judge's reason must not end the element of the script.
+  const std::string json = absl::StrReplaceAll(Dump(embedded), {{"<", "\\u003c"}});
+  return absl::StrReplaceAll(
+      std::string(VerifyPage().front().content),
+      {{R"(id="embedded">null<)", Concat(R"(id="embedded">)", json, "<")}});
+}
+
 ExitCode WritePage(const Context& context, const std::string& path) {
   const absl::Status written = CreateFile(path, VerifyPage().front().content);
   if (!written.ok()) return context.Fail(ExitCode::kError, written);
@@ -162,12 +177,20 @@ ExitCode WritePage(const Context& context, const std::string& path) {
 }
 
 ExitCode Verify(const Context& context, const ProofOptions& options) {
-  if (!options.page.empty()) return WritePage(context, options.page);
+  const bool wants_page = !options.page.empty();
+  if (wants_page && !options.has_bundle) return WritePage(context, options.page);
   const auto loaded = Load(context, options);
   if (const auto* code = std::get_if<ExitCode>(&loaded)) return *code;
   if (const auto* receipt = std::get_if<CheckedReceipt>(&loaded)) {
-    return options.explain ? NeedsBundle(context, *receipt)
-                           : ShowReceipt(context, options, *receipt);
+    if (options.explain || wants_page) return NeedsBundle(context, *receipt);
+    return ShowReceipt(context, options, *receipt);
+  }
+  if (wants_page) {
+    const absl::Status written =
+        CreateFile(options.page, PageWithProof(std::get<InquiryResult>(loaded)));
+    if (!written.ok()) return context.Fail(ExitCode::kError, written);
+    context.err << "Created " << PrintableLine(options.page)
+                << ". It contains the whole conversation, and opens offline in a browser.\n";
   }
   const RoundReport report = ReportOf(std::get<InquiryResult>(loaded));
   const CheckedBundle& bundle = report.proof;
@@ -309,15 +332,19 @@ void AddProofCommands(CLI::App& app, Context& context) {
     const auto [verify, options] =
         add("verify", "Verify the bundle or the receipt of a round offline", Verify);
     verify->add_option("--page", options->page,
-                       "Create this file, a web page that verifies proofs offline");
+                       "Create this file, a web page that verifies proofs offline. With BUNDLE, "
+                       "the page contains this proof, its confidence and its scoreboard");
     verify->add_flag("--details", options->details, "Also show each check, the hashes, and how the round ran");
     verify->add_flag("--explain", options->explain, "Also show the judges' reasons");
-    verify->get_option("bundle")->excludes("--page")->description(
-        "A bundle from 'rounds export' or 'ask --save', a receipt, a reply with a receipt, the id "
-        "of a round, or 'last' (default)");
+    verify->get_option("bundle")
+        ->each([given = options](const std::string&) { given->has_bundle = true; })
+        ->description(
+            "A bundle from 'rounds export' or 'ask --save', a receipt, a reply with a receipt, the "
+            "id of a round, or 'last' (default)");
     SetExamples(verify,
                 {"decentctl verify", "decentctl verify round.bundle --roster roster.yaml",
-                 "decentctl verify reply.json --json", "decentctl verify --page verify.html"});
+                 "decentctl verify reply.json --json", "decentctl verify --page verify.html",
+                 "decentctl verify round.bundle --page round.html"});
   }
   {
     const auto [replay, options] =
