@@ -9,6 +9,7 @@ import tempfile
 import forge
 from browser import BrowserTest
 from cluster import Cluster
+from exit_statuses import NOT_AUTHENTICATED
 from fake_model import ANSWER, JUDGE, FakeModel
 from programs import decentctl
 from reports import ranked
@@ -94,6 +95,21 @@ class VerifierTest(BrowserTest):
         options = ["--roster", cls.roster] if roster else []
         return json.loads(decentctl(command[0], path, *command[1:], *options, "--json",
                                     expect=None).stdout)
+
+    def offline_page(self, bundle, with_report, **options):
+        """Opens a bundle in the page of `verify --page`, with decentctl's report or without one."""
+        folder = pathlib.Path(tempfile.mkdtemp(dir=self.directory))
+        proof, file = folder / "round.bundle", folder / "page.html"
+        proof.write_bytes(bundle)
+        if with_report:
+            decentctl("verify", proof, "--page", file, expect=NOT_AUTHENTICATED)
+        else:
+            decentctl("verify", "--page", file)
+        page = self.open(file.as_uri(), origins=["file://"], offline=True, **options)
+        if not with_report:
+            page.get_by_label("Proof or receipt").set_input_files(proof)
+        page.get_by_role("heading", name="Certificate").wait_for()
+        return page
 
     def browser_says(self, bundle, call="verifyBundle", trusted=True):
         """{"report"} or {"check", "detail"} from verifyBundle or readBundle in the browser."""

@@ -1,5 +1,5 @@
 """The scoreboard of random rounds: each number follows from the score sheets, its sentence names
-the step that has decided, and the browser and decentctl agree. The chat's line has the same facts.
+the step that has decided, and the chat's line has the same facts.
 
 The environment variable DECENTD_E2E_SEED selects other random rounds."""
 
@@ -37,22 +37,22 @@ ROUNDS = int(os.environ.get("DECENTD_BOARD_ROUNDS", "60"))
 SHAPES = [(0, 0, 3)] * 3 + [(0, 0, 4)] * 3 + [(3, 3)] * 3 + [(0, 0, 5), (0, 0, 7), (10, 9)]
 TIE_BREAKS = {"lot", "support"}
 
-# The board with its words, the winners of the same scores under other lots, and the line.
-_BOARD = """async (data) => {
-  const { readBundle, boardInWords, aggregate, RULES, lineInWords, standingIn } = Object.assign({},
-    ...await Promise.all(['verify', 'scoreboard_words', 'aggregate', 'roster', 'summary_words']
-      .map((name) => import(`/proof/${name}.js`))), await import('/report.js'));
+# The winners of the same scores under other lots, and the line.
+_BOARD = """async ([data, json]) => {
+  const names = ['proof/verify', 'proof/aggregate', 'proof/roster', 'level_line', 'report'];
+  const { readBundle, aggregate, RULES, lineInWords, standingIn } =
+    Object.assign({}, ...await Promise.all(names.map((name) => import(`/${name}.js`))));
   const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
-  const { board, roster, input } = report, winners = new Set();
-  for (let lot = 0; board && lot < 6; ++lot) {
+  const { roster, input } = report, explanation = JSON.parse(json), winners = new Set();
+  for (let lot = 0; lot < 6; ++lot) {
     const digest = new Uint8Array(32).fill(lot);
     const answers = input.answers.map((one) => ({ ...one, digest: Uint8Array.of(one.author) }));
-    const { ranking } = await aggregate(roster, RULES.indexOf(board.rule),
+    const { ranking } = await aggregate(roster, RULES.indexOf(explanation.rule),
       { ...input, answers, roundId: digest, sheetsDigest: digest });
     winners.add(answers[ranking[0]].author);
   }
-  return JSON.stringify([board && { ...board, ...boardInWords(board, String) }, [...winners],
-    board && lineInWords(standingIn(report), String)]);
+  const line = lineInWords(standingIn({ ...report, explanation }), String);
+  return JSON.stringify([[...winners], line]);
 }"""
 
 
@@ -158,17 +158,26 @@ class Board(VerifierTest):
     def agreed(self, forged):
         """The board, decentctl's report, and the winners under other lots."""
         bundle = concluded(self.page, forged).encode()
-        shown = self.page.evaluate(_BOARD, base64.b64encode(bundle).decode())
-        board, winners, line = json.loads(shown)
         report = self.decentctl(bundle, roster=False)
         self.assertTrue(report["valid"], report)
-        self.assertEqual(board, report["board"])
-        if board:
-            self.check_line(line, board, report)
+        board = report["board"]
+        if not board:
+            return None, report, []
+        data = [base64.b64encode(bundle).decode(), json.dumps(report)]
+        winners, line = json.loads(self.page.evaluate(_BOARD, data))
+        self.check_line(line, board, report)
+        self.check_templates(board)
         return board, report, winners
 
+    def check_templates(self, board):
+        """They have the board's words, and each name is in braces."""
+        for part, template in board["templates"].items():
+            text = json.dumps(template)
+            self.assertEqual(json.loads(re.sub(r"\{(node-\d+)\}", r"\1", text)), board[part])
+            self.assertNotRegex(text, r"(?<!\{)node-")
+
     def check_line(self, line, board, report):
-        """The browser's line, against the report of decentctl."""
+        """The line above an answer, against the other parts of the report."""
         confidence, summary, answers = report["confidence"], report["summary"], len(board["rows"])
         self.assertRegex(line["level"], f"^{confidence['level']}")
         cause, _, quote = (line["cause"] or "").partition(' "')

@@ -6,7 +6,7 @@ from councils import GEOMETRIC_MEDIAN, MEMBERS_FIRST, Answer, Council, entry, sh
 from forge import number
 from pages import FAINT_TEXTS, HOSTILE, unfold
 from played import Node, Played, a_council, a_member, a_round, an_event, round_id
-from proofs import concluded
+from proofs import VerifierTest, concluded
 
 WIDE, PHONE = {"width": 1440, "height": 900}, {"width": 390, "height": 844}
 LONG_MODEL = "accounts/fireworks/models/deepseek-r1-distill-qwen-{}2b-instruct-2026-05"
@@ -49,7 +49,7 @@ def judged(*criteria, overall, claim="69", reason=""):
     return entry(*criteria, reason=reason, more=more)
 
 
-class Pages(Played):
+class Pages(VerifierTest, Played):
     def assert_fits(self, page):
         for size in PHONE, WIDE:
             page.set_viewport_size(size)
@@ -76,6 +76,7 @@ class Pages(Played):
         forged = concluded(page, council.round(answers, judge))
         bundle, path = forged.encode(), f"/v1/rounds/{forged.round_id.hex()}"
         listed = a_round(1, bundle_bytes=len(bundle), evidence=[], cluster_id=round_id(0))
+        listed["decent"] = self.decentctl(bundle, roster=False)
         node.answers = a_council([a_member(0, "alice")])
         node.answers |= {path: listed, f"{path}/events": an_event(1, "round.certified")}
         page.route("**/bundle", lambda route: route.fulfill(body=bundle))

@@ -25,10 +25,11 @@ from stored_chat import stored_in
 
 WRONG = "## The dose\n\nTake **0.5 mg** a day.\n\n" + "- The table has more on this point.\n" * 20
 RIGHT = "## The dose\n\nThe leaflet gives **5 mg** a day."
-MARKDOWN = """async (id) => {
-  const [{ readBundle }, { findingsMarkdown }, { getBundle }] = await Promise.all(
-    ['proof/verify', 'check_findings', 'api'].map((one) => import(`/dashboard/${one}.js`)));
-  return findingsMarkdown(await readBundle(await getBundle(id)));
+FINDINGS = """async (id) => {
+  const [{ isCheckFindings }, { getExplanation }] = await Promise.all(
+    ['proof/check_words', 'api'].map((one) => import(`/dashboard/${one}.js`)));
+  const { markdown } = (await getExplanation(id)).check;
+  return [markdown, await isCheckFindings(markdown)];
 }"""
 
 LONG = "".join(f"Paragraph {i} says **0.5 mg** a day.\n\n" for i in range(40)).strip()
@@ -463,7 +464,7 @@ class Check(ChatTest):
         answer(send(page, "Fix that"))
         self.assertEqual(set(self.asked()), {1})
 
-    def test_the_findings_equal_those_of_the_node(self):
+    def test_the_page_recognises_the_findings_of_the_node(self):
         page, rng = self.chat(), random.Random(106)
         pieces = [
             *HOSTILE.split(),
@@ -492,8 +493,8 @@ class Check(ChatTest):
                 reply = self.cluster.call(
                     "POST", CHAT, {"model": "decent-check", "messages": messages}
                 )[2]
-                ours = page.evaluate(MARKDOWN, reply["decent"]["round_id"])
-                self.assertEqual(ours, reply["choices"][0]["message"]["content"])
+                ours = page.evaluate(FINDINGS, reply["decent"]["round_id"])
+                self.assertEqual(ours, [reply["choices"][0]["message"]["content"], True])
 
 
 class OneModel(ChatTest):

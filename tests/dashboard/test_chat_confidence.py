@@ -2,9 +2,10 @@
 
 import unittest
 
-from chats import ASKING, ChatTest, answer, send
+from chats import ASKING, ChatTest, answer, mark, send
 from confidence_scenes import DANGER, Actors
 from pages import FAINT_TEXTS, PHONE
+from programs import decentctl
 
 
 class Confidence(ChatTest):
@@ -110,7 +111,7 @@ class Confidence(ChatTest):
         self.assertIn(change, self.warning(self.open_round(turn, "Open the second pass")))
         page.screenshot(path=self.screenshots() / "round-overturned.png")
 
-    def test_the_level_comes_from_the_proof(self):
+    def test_the_level_comes_from_the_report_of_the_verified_round(self):
         forged = []
 
         def forge(text):
@@ -119,6 +120,44 @@ class Confidence(ChatTest):
 
         self.assertIn(DANGER, self.warning(self.play(self.chat(forge), "dose", "rejected")))
         self.assertEqual(forged, [1])
+
+    def test_a_report_cannot_change_the_signed_winner(self):
+        def forged(change):
+            def reply(route):
+                round_ = route.fetch().json()
+                change(round_["decent"])
+                route.fulfill(json=round_)
+
+            return reply
+
+        page = self.chat()
+        turn = self.play(page, "divided", "low")
+        chat, link = page.url, turn.locator(".summary a").get_attribute("href")
+        for change in [
+            lambda report: report.update(winner=report["board"]["rows"][1]["agent"]),
+            lambda report: report["board"]["rows"].reverse(),
+            lambda report: report.update(round_id="0" * 64),
+        ]:
+            page.route("**/v1/rounds/*?explain=true", forged(change))
+            page.goto(chat)
+            page.reload()
+            self.assertEqual(mark(turn), "invalid")
+            self.assertEqual(page.locator("[data-level], .board").count(), 0)
+            page.goto(f"{self.server.origin}/{link}")
+            page.locator("[data-not-computed]").wait_for()
+            self.assertIn("report", page.locator(".proof > .error").inner_text())
+            self.assertEqual(page.locator("[data-level], .board").count(), 0)
+
+    def test_a_withheld_lie_has_its_warning_on_its_page_and_offline(self):
+        self.models.play("dose")
+        round_id = self.cluster.chat("How much?")[2]["error"]["round_id"]
+        file = self.cluster.directory / "dose.html"
+        decentctl("verify", round_id, "--page", file, *self.cluster.at())
+        offline = self.open(file.as_uri(), origins=["file://"], offline=True)
+        for page in self.visit(f"rounds/{round_id}"), offline:
+            self.assertIn(DANGER, page.locator(".decision .objections").inner_text())
+            self.assertEqual(page.locator(".confidence.error, .board, [data-unsigned]").count(), 3)
+        self.assertIn("Unsigned", offline.locator("[data-embedded]").inner_text())
 
     def test_only_a_cut_answer_is_called_cut(self):
         page = self.chat()

@@ -1,13 +1,12 @@
-"""A check confirms only what the members have written, in both verifiers."""
+"""A check confirms only what the members have written."""
 
-import base64
 import json
 import random
 import unittest
 
 from councils import Council, shaped
 from proofs import VerifierTest, concluded
-from test_check_rounds import FINDINGS, council_of
+from test_check_rounds import council_of
 from test_verdicts import BOTH_RULES, played, stating
 
 
@@ -38,13 +37,9 @@ class Fields(VerifierTest):
     maxDiff = None
 
     def check(self, text, members, given=("5", 18), shape=None, **more):
-        """The findings, after both verifiers have agreed on them."""
         council = council_of(**(shape or shaped(both=3)), text=text, version=8, **more)
         bundle = concluded(self.page, played(council, members, given)).encode()
-        check = self.decentctl(bundle, roster=False)["check"]
-        ours = self.page.evaluate(FINDINGS, base64.b64encode(bundle).decode())
-        self.assertEqual(json.loads(ours), check)
-        return check
+        return self.decentctl(bundle, roster=False)["check"]
 
     def test_the_objects_of_a_list(self):
         right = ("DE11", 5), ("DE22", 7)
@@ -98,9 +93,7 @@ class Fields(VerifierTest):
             for rule in BOTH_RULES:
                 council = Council(**shaped(both=3), rule=rule, version=8)
                 bundle = concluded(self.page, played(council, members)).encode()
-                theirs = self.decentctl(bundle, roster=False)["confidence"]
-                ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
-                self.assertEqual((theirs["level"], ours["confidence"]), (level, theirs))
+                self.assertEqual(self.decentctl(bundle, roster=False)["confidence"]["level"], level)
 
     def test_judges_that_believe_the_text_do_not_hide_the_members(self):
         for shape in shaped(both=3), shaped(3, 3):
@@ -117,12 +110,14 @@ class Fields(VerifierTest):
         essay = self.check("Well.", stating(*[("", 3)] * 3), ("", 18))
         self.assertEqual(essay["outcome"], "no_objection")
 
-    def test_both_verifiers_agree_on_random_lists(self):
+    def test_random_lists_name_their_fields_unless_they_are_confirmed(self):
         rng, causes = random.Random(127), set()
         for _ in range(30):
             value = random_value(rng)
             text, *texts = (json.dumps({"v": varied(rng, value), "by": f"a {i}"}) for i in range(4))
-            causes.add(self.check(text, [(one, "5", 18) for one in texts])["cause"])
+            check = self.check(text, [(one, "5", 18) for one in texts])
+            self.assertEqual(check["fields"] == [], check["outcome"] == "confirmed", text)
+            causes.add(check["cause"])
         self.assertEqual(causes, {"agreement", "differing_field", "unconfirmed_field"})
 
 

@@ -1,8 +1,6 @@
-"""The browser and decentctl derive the same findings from the proofs of random checks."""
+"""The findings of random checks agree with their sheets, and the browser recognises a check."""
 
-import base64
 import itertools
-import json
 import random
 import unittest
 
@@ -16,17 +14,10 @@ from councils import (
     text_field,
 )
 from forge import ANSWERS, block, implicit, number
-from programs import decentctl
 from proofs import VerifierTest, concluded
 
 SEED, ROUNDS = 106, 80
 GIVEN, LAST_MESSAGE = "Take <b>0.5 mg</b>.", "Reply to the message above."
-FINDINGS = """async (data) => {
-  const [{ readBundle }, { findingsOf }] =
-    await Promise.all([import('/proof/verify.js'), import('/check_findings.js')]);
-  const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
-  return JSON.stringify({ ...findingsOf(report), text: report.deliveredText });
-}"""
 
 
 def council_of(n, policy="decent-check", parent=bytes(32), shared=1, prompt=0, text=GIVEN, **more):
@@ -85,6 +76,18 @@ class Checks(VerifierTest):
             alike = sum(first is not None and first == second for first, second in claims)
             self.assertGreater(alike, report["panels"]["sheets"]["faulty"], pair)
 
+    def assert_opinions(self, check, report):
+        """Each judge that has read the whole text has an opinion."""
+        readers = [
+            sheet["name"]
+            for sheet in report["sheets"]
+            if sheet["parent"] and not sheet["parent"]["partial"]
+            if "likelihood" not in sheet["scorer"]
+        ]
+        self.assertCountEqual([one["agent"] for one in check["opinions"]], readers)
+        for one in check["opinions"]:
+            self.assertEqual(one["objects"], one["score"] < 15)
+
     def test_random_checks(self):
         seen = set()
         for count in range(ROUNDS):
@@ -92,15 +95,14 @@ class Checks(VerifierTest):
                 bundle = concluded(
                     self.page, random_check(random.Random(f"{SEED} {count}"))
                 ).encode()
-                ours = json.loads(self.page.evaluate(FINDINGS, base64.b64encode(bundle).decode()))
-                theirs = self.decentctl(bundle, roster=False)
-                self.assertEqual(ours, theirs["check"])
+                check = self.decentctl(bundle, roster=False)["check"]
                 report = self.browser_says(bundle, "readBundle", trusted=False)["report"]
-                for part in "confidence", "summary", "merge":
-                    self.assertEqual(report.get(part), theirs.get(part))
-                if ours["outcome"] == "confirmed":
+                self.assertEqual((report["isCheck"], report["deliveredText"]), (True, GIVEN))
+                self.assertNotIn("merge", report)
+                self.assert_opinions(check, report)
+                if check["outcome"] == "confirmed":
                     self.assert_one_result(report)
-                seen.add(f"{ours['outcome']}:{ours['cause']}")
+                seen.add(f"{check['outcome']}:{check['cause']}")
         expected = """not_checked:small_judges not_checked:few_judges contradicted:other_result
             contradicted:judges_reject confirmed:agreement doubted:other_result doubted:objection
             no_objection:missing_member no_objection:no_result no_objection:few_models"""
@@ -118,17 +120,12 @@ class Checks(VerifierTest):
             with self.subTest(change):
                 bundle = self.contradicted(**change)
                 report = self.browser_says(bundle, trusted=False)["report"]
-                self.assertNotIn("check", report)
+                self.assertIs(report["isCheck"], False)
                 self.assertNotIn("check", self.decentctl(bundle, roster=False))
                 self.assertFalse(report["merge"]["quotationChecked"])
 
     def test_the_offline_page_has_the_given_text_and_no_winner(self):
-        file = self.directory / "verify.html"
-        decentctl("verify", "--page", file)
-        page = self.open(file.as_uri(), origins=["file://"], offline=True)
-        page.get_by_label("Proof or receipt").set_input_files(
-            {"name": "check", "mimeType": "", "buffer": self.contradicted()}
-        )
+        page = self.offline_page(self.contradicted(), with_report=True)
         page.get_by_role("button", name="Verify in this browser").click()
         page.locator(".checks .ok").first.wait_for()
         self.assertEqual(page.locator(".given .untrusted").inner_text(), GIVEN)
@@ -138,6 +135,15 @@ class Checks(VerifierTest):
         self.assertNotRegex(
             page.locator(".proof").inner_text(), f"merge|second pass|{LAST_MESSAGE}"
         )
+
+    def test_without_a_report_a_check_has_scores_but_no_outcome(self):
+        page = self.offline_page(self.contradicted(), with_report=False)
+        self.assertEqual(page.locator(".given .untrusted").inner_text(), GIVEN)
+        self.assertIn("decentctl verify", page.locator("[data-not-computed]").inner_text())
+        given = page.locator(".signed-scores tbody tr").first
+        given.wait_for()
+        self.assertEqual(given.get_by_role("cell").all_inner_texts(), ["3.0"] * 4)
+        self.assertEqual(page.locator("[data-outcome], .winner, .merge").count(), 0)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The browser and decentctl derive the same level from the proofs of random rounds."""
+"""The level and the summary of random rounds agree with their score sheets."""
 
 import json
 import random
@@ -17,6 +17,7 @@ from forge import ANSWERS, number
 from proofs import VerifierTest, concluded
 
 SEED, ROUNDS = 46, 100
+GOOD, ACCEPTABLE = 15, 10  # points
 MODELS = ["a", "org/A", "a:latest", "b", "c", "d", "scripted", ""]
 MODELS += ["a:3b", "a:3B-q8_0", "a:0.5b", "b-Q4_K_M.gguf"]
 
@@ -68,12 +69,32 @@ class Levels(VerifierTest):
             with self.subTest(seed=SEED, round=count):
                 forged = random_round(random.Random(f"{SEED} {count}"), **how)
                 bundle = concluded(self.page, forged).encode()
-                ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
-                theirs = self.decentctl(bundle, roster=False)
-                self.assertEqual(ours["confidence"], theirs["confidence"])
-                self.assertEqual(ours["summary"], theirs["summary"])
-                seen.add(ours["confidence"]["basis"])
+                report = self.decentctl(bundle, roster=False)
+                self.check_level(report)
+                seen.add(report["confidence"]["basis"])
         return seen
+
+    def check_level(self, report):
+        confidence, summary = report["confidence"], report["summary"]
+        level, agreeing = confidence["level"], confidence["agreeing"]
+        scores = {
+            one["agent"]: one["sheet"]["scores"][report["winner"]]
+            for one in report["agents"]
+            if one["sheet"] and one["sheet"]["scores"]
+            if "likelihood" not in str(one["sheet"]["scorer"])
+        }
+        objecting = {one["agent"]: one["score"] for one in confidence["objections"]}
+        self.assertEqual(objecting, {name: one for name, one in scores.items() if one < GOOD})
+        self.assertEqual(len(summary["objections"]) + summary["more_objections"], len(objecting))
+        self.assertEqual(agreeing, report["support"]["members"])
+        self.assertEqual(summary["warning"] is not None, level in ("low", "rejected"))
+        self.assertRegex(summary["headline"] or "None", f"^{level}")
+        refusing = sum(one < ACCEPTABLE for one in scores.values())
+        if level == "high":
+            self.assertGreater(4 * agreeing, 3 * confidence["asked"])
+            self.assertEqual(refusing, 0)
+        if level == "rejected":
+            self.assertGreater(refusing, report["tolerated"]["judges"])
 
     def test_fields_of_json(self):
         rng, seen = random.Random(SEED), set()
@@ -89,7 +110,6 @@ class Levels(VerifierTest):
                 lambda _, i: entry(16 if i else 20, same_result=True, more=text_field(7, "x")),
             )
             bundle = concluded(self.page, forged).encode()
-            ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
             theirs = self.decentctl(bundle, roster=False)
             fields = [one for value in values for one in fields_of(value)]
             shared = [
@@ -97,9 +117,7 @@ class Levels(VerifierTest):
             ]
             lacking = sorted({one[0] for one in shared if one not in fields_of(values[0])})
             self.assertEqual(theirs["confidence"]["fields"], [".".join(one) for one in lacking[:5]])
-            for part in "confidence", "summary":
-                self.assertEqual(ours[part], theirs[part])
-            seen.add((bool(lacking), ours["confidence"]["level"]))
+            seen.add((bool(lacking), theirs["confidence"]["level"]))
         self.assertEqual(seen, {(True, "medium"), (False, "high")})
 
     def test_judges_that_only_rank(self):

@@ -1,4 +1,4 @@
-"""The browser derives the same outcomes as the nodes from the rounds of a faulty member."""
+"""The rounds of a faulty member verify in the browser, and the node explains their outcomes."""
 
 import base64
 import unittest
@@ -10,9 +10,11 @@ from programs import decentctl_json
 
 VERIFY = """async (data) => {
   const { verifyBundle } = await import('/dashboard/proof/verify.js');
+  const { getExplanation } = await import('/dashboard/api.js');
+  const { isExplanationOf } = await import('/dashboard/report.js');
   const bytes = Uint8Array.from(atob(data), (c) => c.charCodeAt(0));
-  const { confidence, check, board, tooLong } = await verifyBundle(bytes);
-  return { confidence, check, board, tooLong };
+  const report = await verifyBundle(bytes), explanation = await getExplanation(report.roundId);
+  return isExplanationOf(report, explanation) && explanation;
 }"""
 
 
@@ -45,7 +47,7 @@ class Council:
                     for one in theirs.get("warnings", [])
                     if one["code"] == "answer_too_long"
                 ]
-                self.assertEqual(warnings, [ours["tooLong"]] * bool(scene.too_long))
+                self.assertEqual(warnings, [ours["too_long"]] * bool(scene.too_long))
 
 
 class PapersRule(Council, ChatTest):

@@ -92,7 +92,6 @@ class Verifiers(VerifierTest):
                 theirs = self.decentctl(forged.encode(), roster=False)
                 self.assertEqual(ours["deliveredText"], theirs.get("answer"), theirs)
                 self.assertEqual(ours["review"], {key: theirs[key] for key in ours["review"]})
-                self.assertEqual(ours["confidence"], theirs["confidence"])
                 levels.update(one["level"] for one in theirs["findings"])
         self.assertEqual(set(levels), {"high", "medium", "low", "rejected"})
 

@@ -5,7 +5,6 @@ import unittest
 from councils import DUELS, Answer, Council, entry, text_field, tool
 from pages import HOSTILE, PagesTest, unfold
 from played import Node, Played, a_round, an_event, round_id
-from programs import decentctl
 from proofs import VerifierTest, concluded
 
 RIGHT = Answer(calls=[("shell", '{"command": "pip install pyyaml"}')])
@@ -26,14 +25,8 @@ def fact(page, title):
 class Explained(VerifierTest, Played):
     def standalone(self, forged, **options):
         """Opens the round in the page that decentctl writes."""
-        file = self.directory / "verify.html"
-        if not file.exists():
-            decentctl("verify", "--page", file)
-        page = self.open(file.as_uri(), origins=["file://"], offline=True, **options)
         bundle = concluded(self.page, forged).encode()
-        page.get_by_label("Proof or receipt").set_input_files(
-            {"name": "round.bundle", "mimeType": "", "buffer": bundle}
-        )
+        page = self.offline_page(bundle, with_report=True, **options)
         unfold(page, "Other aggregation rules").get_by_role("table").wait_for()
         return page
 

@@ -37,7 +37,7 @@ class Reading(Played):
         page = self.visit("verify")
         self.read(page, concluded(page, forge.council_of([[[5000]] * 4] * 4)).encode())
         result = page.locator("section", has=page.get_by_role("heading", name="Result"))
-        self.assertIn("tie", page.locator(".board .why").inner_text())
+        self.assertIn("tie", result.inner_text())
         result.get_by_text("Could faulty judges have decided this?").wait_for()
 
     def test_a_browser_without_ed25519(self):

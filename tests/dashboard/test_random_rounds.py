@@ -125,7 +125,6 @@ def result_of_page(report):
     ranking = [str(author) for author in result["ranking"]]
     return {
         **{key: result[key] for key in ("tie", "contested", "assurance")},
-        "confidence": report["confidence"],
         "support": [names[str(author)] for author in result["support"][ranking[0]]],
         "ranking": [
             (names[i], result["shownScores"][i] / 1e6, len(result["support"][i])) for i in ranking
@@ -149,7 +148,7 @@ def result_of_decentctl(report):
 
     ranking = sorted(report.get("candidates") or usable("answer"), key=lambda one: one["rank"])
     return {
-        **{key: report[key] for key in ("tie", "contested", "assurance", "confidence")},
+        **{key: report[key] for key in ("tie", "contested", "assurance")},
         "support": report["support"]["agents"],
         "ranking": [(one["name"], one["robust_score"], one["support"]) for one in ranking],
         "losses": [one["lost_by"] for one in ranking],

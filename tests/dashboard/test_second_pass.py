@@ -117,11 +117,9 @@ class Merge(VerifierTest):
         ours = self.browser_says(data, trusted=False)["report"]
         theirs = self.decentctl(data, roster=False)
         self.assertEqual(ours["deliveredText"], theirs["answer"])
-        self.assertEqual(ours["confidence"], theirs["confidence"])
         self.assertEqual(ours["merge"]["quotationChecked"], theirs["merge"]["quotation_checked"])
         self.assertEqual(ours["merge"]["judges"]["forNew"], theirs["merge"]["judges"]["for_new"])
         self.assertEqual(ours["merge"]["status"], theirs["merge"]["status"])
-        self.assertEqual(ours["merge"]["unconfirmed"], theirs["merge"]["unconfirmed"])
         return theirs["merge"]["status"]
 
     def random_pair(self, rng):

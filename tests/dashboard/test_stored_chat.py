@@ -26,6 +26,17 @@ from stored_home import extract, restore
 from up_home import THREE
 
 
+def forget_rounds(page):
+    """Loads the page again, as if the node had deleted all rounds."""
+    gone = {"error": {"message": "no such round", "code": "round_not_found"}}
+    page.route("**/v1/rounds/**", lambda route: route.fulfill(status=404, json=gone))
+    page.reload()
+
+
+def line_of(turn):
+    return turn.locator(".verdict-line :is([data-level], [data-part=cause])").all_inner_texts()
+
+
 class StoredChat(BrowserTest):
     def test_4cf70f6(self):
         self.open_and_continue(WITH_GUARD)
@@ -144,6 +155,11 @@ class StoredChat(BrowserTest):
         outcome(page.locator(".turn").nth(4))
         self.assertNotIn("It deserves", json.dumps(home.servers[1].last_question))
 
+        forget_rounds(page)
+        self.assertEqual(mark(check), "unchecked")
+        self.assertEqual(check.locator(".check").get_attribute("data-outcome"), stored["outcome"])
+        self.assertEqual(check.locator(".opinions li").count(), 3)
+
     def test_a_conversation_of_1c24edd3_stays_with_its_receivers(self):
         home, page, stored = self.open_stored(WITH_BUDGETS)
         server = home.servers[0]
@@ -157,6 +173,13 @@ class StoredChat(BrowserTest):
     def open_and_continue(self, release):
         home, page, stored = self.open_stored(release)
         self.check_continued(send(page, "And then?"), home.servers[0], stored)
+        turns = page.locator(".turn").all()[:2]
+        lines = list(map(line_of, turns))
+        forget_rounds(page)
+        self.assertEqual(list(map(mark, turns)), ["unchecked"] * 2)
+        self.assertEqual([one.locator(".said").inner_text() for one in turns], stored["answers"])
+        has_confidence = release is not WITH_GUARD
+        self.assertEqual(list(map(line_of, turns)), lines if has_confidence else [[], []])
 
     def open_record(self, release, file):
         home = restore(self, release)
@@ -165,7 +188,7 @@ class StoredChat(BrowserTest):
     def open_in(self, home, file):
         url = home.json("up")["nodes"][0]["url"]
         stored = json.loads((home.path / file).read_text())["browser"]
-        page = self.open(f"{url}/#/chat", origins=[url])
+        page = self.open(f"{url}/#/chat", origins=[url], failing_requests=True)
         wait_until_loaded(page)
         stored_chat.restore(page, stored["stores"])
         page.goto(f"{url}/#/chat/{stored['stores']['titles'][0]['id']}")

@@ -1,4 +1,4 @@
-"""Outcomes of checks, levels and summaries agree with their evidence, in both verifiers."""
+"""Outcomes of checks, levels and summaries agree with their evidence."""
 
 import base64
 import itertools
@@ -17,21 +17,21 @@ from councils import (
 )
 from forge import block, implicit, number
 from proofs import VerifierTest, concluded
-from test_check_rounds import FINDINGS, council_of
+from test_check_rounds import council_of
 
 BOTH_RULES = MEMBERS_FIRST, GEOMETRIC_MEDIAN
 LONG = " It follows from the treaties, which the parties signed after years of talks."
-OFFER = """async (data) => {
+OFFER = """async ([data, explanation]) => {
   const [{ readBundle }, { bestAnswer }] =
     await Promise.all([import('/proof/verify.js'), import('/chat/summary.js')]);
-  const offer = bestAnswer(await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0))));
-  return offer?.querySelector('summary').textContent ?? null;
+  const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
+  return bestAnswer({ ...report, explanation })?.querySelector('summary').textContent ?? null;
 }"""
-QUOTES = """async (data) => {
+QUOTES = """async ([data, explanation]) => {
   const [{ readBundle }, { boardView }] =
     await Promise.all([import('/proof/verify.js'), import('/scoreboard_view.js')]);
   const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
-  const quotes = [...boardView(report).querySelectorAll('q')];
+  const quotes = [...boardView({ ...report, explanation }).querySelectorAll('q')];
   return [...new Set(quotes.map((quote) => quote.textContent))];
 }"""
 
@@ -64,28 +64,22 @@ def stating(*results):
 class Verdicts(VerifierTest):
     maxDiff = None
 
-    def encoded(self, forged):
-        self.bundle = concluded(self.page, forged).encode()
-        return base64.b64encode(self.bundle).decode()
+    def in_page(self, script):
+        """Runs a script with the last round's proof and report."""
+        data = base64.b64encode(self.bundle).decode()
+        return self.page.evaluate(script, [data, self.decentctl(self.bundle, roster=False)])
 
     def check(self, text, given, members, shape=None, **more):
-        """The findings, after both verifiers have agreed on them."""
         council = council_of(**(shape or shaped(both=len(members))), text=text, **more)
-        data = self.encoded(played(council, members, given))
-        check = self.decentctl(self.bundle, roster=False)["check"]
-        self.assertEqual(json.loads(self.page.evaluate(FINDINGS, data)), check)
-        return check | {"ruling": (check["outcome"], check["cause"]), "data": data}
+        check = self.report(council, members, given)["check"]
+        return check | {"ruling": (check["outcome"], check["cause"])}
 
     def report(self, council, members, given=None, absent=()):
         return self.report_of(played(council, members, given, absent))
 
     def report_of(self, forged):
-        self.encoded(forged)
-        theirs = self.decentctl(self.bundle, roster=False)
-        ours = self.browser_says(self.bundle, "readBundle", trusted=False)["report"]
-        for part in "confidence", "summary":
-            self.assertEqual(ours[part], theirs[part])
-        return theirs
+        self.bundle = concluded(self.page, forged).encode()
+        return self.decentctl(self.bundle, roster=False)
 
     def test_rejected_rivals_count_only_if_a_judge_objects_or_they_share_a_result(self):
         for points, rivals, ruling, dismissed in [
@@ -191,8 +185,8 @@ class Verdicts(VerifierTest):
     def test_only_an_accepted_answer_is_offered(self):
         for points, is_offered in (4, False), (16, True):
             members = stating(("1648", 18), ("1648", 18), ("1658", points))
-            offer = self.page.evaluate(OFFER, self.check("1648", ("1648", 18), members)["data"])
-            self.assertEqual("node-2" in (offer or ""), is_offered)
+            self.check("1648", ("1648", 18), members)
+            self.assertEqual("node-2" in (self.in_page(OFFER) or ""), is_offered)
 
     def test_each_other_result_of_long_answers_quotes_a_claim(self):
         wordy = "1658, " + "as the second treaty shows " * 3
@@ -206,6 +200,19 @@ class Verdicts(VerifierTest):
         for others in check["other_results"], summary["summary"]["other_results"]:
             quotes = [(one["result"], one["noted_by"]) for one in others]
             self.assertEqual(quotes, [(wordy.strip(), None), ("1635 (0)", "node-0")])
+
+    def test_the_line_counts_the_answers_and_leaves_out_the_objections(self):
+        council = Council(**shaped(both=4), rule=MEMBERS_FIRST, version=8)
+        for results, cause in [
+            ([("1648", 18)] * 4, 'all 4 agree on "1648"'),
+            ([("1648", 18)] * 3, 'all 3 answers agree on "1648"'),
+            ([("1648", 12)] * 4, 'all 4 agree on "1648"'),
+            ([("1648", 18)] * 3 + [("1658", 4)], '3 of 4 agree on "1648"'),
+            ([(f"164{i}", 18) for i in range(4)], "no other answer has this result"),
+            ([("", 19 - i) for i in range(4)], "best of 4, no objection"),
+            ([("1648", 3)] * 4, None),
+        ]:
+            self.assertEqual(self.report(council, stating(*results))["summary"]["cause"], cause)
 
     def test_a_greeting_has_no_result_to_compare(self):
         members = [("Hello!", "hello", 18), ("Hi there!", "", 18), ("Good day!", "", 18)]
@@ -239,7 +246,7 @@ class Verdicts(VerifierTest):
 
         separate = Council(**shaped(3, 3), rule=GEOMETRIC_MEDIAN, version=7)
         divided = self.report(separate, stating(("Canberra", 19), ("Perth", 18), ("Sydney", 17)))
-        self.assertEqual(rivals(divided), [["node-1"], ["node-2"]])
+        self.assertEqual((rivals(divided), divided["uncompared"]), ([["node-1"], ["node-2"]], []))
         same = [("Canberra", 19, True), ("Canberra", 18, True), ("Canberra", 17, True)]
         wordings = [(f"Canberra, says {i}.", *one) for i, one in enumerate(same)]
         both = Council(**shaped(both=3), rule=GEOMETRIC_MEDIAN, version=7)
@@ -256,6 +263,7 @@ class Verdicts(VerifierTest):
         ]:
             report = self.report_of(forged)
             self.assertEqual(rivals(report), others)
+            self.assertNotEqual(report["uncompared"], [])
             self.assertEqual("roster upgrade" in report["confidence"]["text"], needs_upgrade)
             for part in "headline", "warning":
                 self.assertNotEqual(report["summary"][part], divided["summary"][part])
@@ -270,8 +278,7 @@ class Verdicts(VerifierTest):
         offer = tool("pay", require_agreed=True)
         council = Council(**shaped(3, 7), rule=MEMBERS_FIRST, version=8, tools=offer)
         answers = dict.fromkeys(range(3), Answer("I pay.", [("pay", "{}")]))
-        self.encoded(council.round(answers, lambda *_: entry(18)))
-        self.assertTrue(self.decentctl(self.bundle, roster=False)["valid"])
+        self.assertTrue(self.report_of(council.round(answers, lambda *_: entry(18)))["valid"])
         report = self.browser_says(self.bundle, "readBundle", trusted=False)["report"]
         self.assertEqual(report["deliveredText"], "I pay.")
 
@@ -312,8 +319,7 @@ class Verdicts(VerifierTest):
             self.assertNotIn("1635", report["summary"]["headline"])
             (other,) = report["summary"]["other_results"]
             self.assertEqual(other["result"], "1635")
-            quotes = self.page.evaluate(QUOTES, base64.b64encode(self.bundle).decode())
-            self.assertEqual(quotes, ["1648", "1635"])
+            self.assertEqual(self.in_page(QUOTES), ["1648", "1635"])
 
     def test_a_rejected_winner_is_revisable_if_another_answer_is_accepted(self):
         council = Council(**shaped(both=4), rule=MEMBERS_FIRST, version=8)
@@ -351,8 +357,7 @@ class Verdicts(VerifierTest):
             bundle = (forged if failing else concluded(self.page, forged)).encode()
             refused = self.assert_agree(bundle, failing, trusted=False)
             self.assertEqual(refused is None, failing is None, refused)
-        report = self.browser_says(bundle, trusted=False)["report"]
-        self.assertEqual(report["confidence"]["basis"], "one_member")
+        self.assertEqual(self.decentctl(bundle, roster=False)["confidence"]["basis"], "one_member")
 
 
 if __name__ == "__main__":

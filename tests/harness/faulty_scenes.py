@@ -199,7 +199,7 @@ def play(cluster, models, scene, **parameters):
 
 
 def outcome_of(report):
-    """As `expected` of a scene, from a report of the node, of decentctl or of the browser."""
+    """As `expected` of a scene, from a report of the node or of decentctl."""
     if report.get("check"):
         return report["check"]["outcome"]
     return "{level} {basis}".format(**report["confidence"])

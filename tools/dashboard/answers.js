@@ -28,7 +28,7 @@ export function firstAnswer(report, judges, markdown) {
 
 /** The remaining answers, best first. A check has no winner, so all of them remain. Null if there are none. */
 export function otherAnswers(report, judges, markdown) {
-  const others = report.aggregate ? rankedAnswers(report).slice(report.check ? 0 : 1)
+  const others = report.aggregate ? rankedAnswers(report).slice(report.isCheck ? 0 : 1)
     : report.answers.filter(({ usable }) => usable).map((answer) => ({ answer, rank: null, score: null }));
   if (report.aggregate && others.length === 0) return null;
   return h('div', { class: 'answers' },
@@ -55,7 +55,7 @@ function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }, model
 function standing(report, { author }) {
   const others = report.aggregate.support[author].filter((other) => other !== author);
   return [
-    report.judged && !report.check && lossInWords(report.aggregate.losses[author], report.unread),
+    report.judged && !report.isCheck && lossInWords(report.aggregate.losses[author], report.explanation?.only_texts_compared),
     others.length === 0 ? null
       : h('p', { class: 'hint' }, 'Same result: ', namesInProof(report).all(namesOf(report, others))),
   ];
@@ -68,7 +68,7 @@ function badgeOfFirst({ aggregate, query, merge }) {
 }
 
 function card(report, { answer, rank, score }, text, judges) {
-  const leads = rank === 1 && !report.check;
+  const leads = rank === 1 && !report.isCheck;
   const badge = leads ? badgeOfFirst(report) : isSoloRound(report) && withheldBadge(report.aggregate.assurance);
   const wins = leads && !badge;
   return h('article', { class: wins ? 'answer winner' : 'answer' },
@@ -76,7 +76,7 @@ function card(report, { answer, rank, score }, text, judges) {
       h('h3', {}, rank === null ? null : h('span', { class: 'rank' }, `${rank}.`), ' ',
         namesInProof(report)(answer.name),
         wins ? h('span', { class: 'badge wins after' }, 'winner') : badge),
-      score === null || report.board ? null
+      score === null || report.explanation?.board ? null
                     : h('p', { class: 'score' }, microPoints(score),
                         h('span', { class: 'faint' }, ' of 20'))),
     text,

@@ -133,6 +133,12 @@ export async function getBundle(roundId, signal) {
   return bodyOf(response, read, signal);
 }
 
+/** The node's report with all that a page shows beside the proof, or null. `secondPass`: the round that has kept this answer. */
+export async function getExplanation(roundId, signal, secondPass = null) {
+  const parameter = secondPass ? `second_pass=${secondPass}` : 'explain=true';
+  return (await get(`/v1/rounds/${roundId}?${parameter}`, signal)).decent ?? null;
+}
+
 /** `expand` and `filter`: see API.md. `ask`: get or getOnce. */
 export function listRounds({ limit = 50, after = null, expand = 'decent', ask = get, signal, ...filter }) {
   const given = Object.entries({ limit, after, expand, ...filter }).filter(([, value]) => value);

@@ -10,7 +10,6 @@ import {
 } from './explanation.js';
 import { bytes as size, contestedInWords, microPoints, plural, tieInWords } from './format.js';
 import { certificate } from './certificate.js';
-import { findingsOf } from './check_findings.js';
 import { checkView } from './check_view.js';
 import { confidenceWarning, levelBadge, levelLine, objectionCount, summaryView } from './confidence_view.js';
 import { findingsView } from './findings.js';
@@ -21,16 +20,17 @@ import { verifyBundle } from './proof/verify.js';
 import { questionSection } from './question.js';
 import { dissenters, isSoloRound, judgesOf, namesOf, panelsOf, rankedAnswers, standingIn, withMissing } from './report.js';
 import { rulesTable } from './rules_table.js';
+import { notComputed, scoreTable } from './signed_scores.js';
 import { ONE_SIGNER, bundleProof, verifyPanel } from './verify_panel.js';
 
-/** `markdown`: as for firstAnswer. `actions`: elements below the answer. */
+/** `read` can have an explanation (report.js). `markdown`: as for firstAnswer. `actions`: elements below the answer. */
 export function bundleView(bytes, read, { markdown = null, actions = null } = {}) {
   const report = withMissing(read), who = namesInProof(report), judges = judgesOf(report);
   const state = h('div', {});
   unverified(state);
   const others = !report.review && otherAnswers(report, judges, markdown);
   const findings = report.review && report.verdict.answerCount > 0 && section('Findings', findingsView(report.review, who));
-  const check = report.check && section('Check', checkView(findingsOf(report), who),
+  const check = report.isCheck && section('Check', report.explanation ? checkView(report.explanation.check, who) : unexplainedCheck(bytes, report),
     h('article', { class: 'answer given' }, h('header', {}, h('h3', {}, 'The checked text')),
       wholeText({ text: report.query.parent.winner }, markdown),
       h('p', { class: 'hint' }, 'The asker has given this text. The proof does not show who wrote it.')));
@@ -44,46 +44,66 @@ export function bundleView(bytes, read, { markdown = null, actions = null } = {}
     questionSection(report.query), first, actions,
     others && section(first && !check ? 'Other answers' : 'Answers', others),
     h('div', { class: 'two-columns' },
-      section('Result', !first && mergeNotice(report.merge), state, summary(report, judges), unrecordedPolicy(report)),
+      section('Result', !first && mergeNotice(report.merge), state, unsignedParts(report), summary(report, judges), unrecordedPolicy(report)),
       section('Verify', verification, download(bytes, report))),
     report.aggregate && report.judged && !report.review && !check && otherRules(report),
     fold('Certificate', certificate(report)),
   ];
 }
 
-// Resolves to the board, after the signatures are checked. A browser that cannot check them gets the summary.
-async function verifiedBoard(bytes, report, markdown) {
-  try {
-    await verifyBundle(bytes, { acceptsLocal: true });
-    // The answers have all reasons.
-    const others = report.summary.other_results.map((one) => ({ ...one, remark: null }));
-    const shown = { ...report, summary: { ...report.summary, remark: null, other_results: others } };
-    return h('div', { class: 'judged decision' },
-      h('p', { class: 'standing' }, levelLine(standingIn(report))), boardView(shown, { markdown }), decisionFindings(shown));
-  } catch (error) {
+// An element that gets content() after the signatures are checked. A browser that cannot check them gets `unchecked`.
+function afterVerification(bytes, content, unchecked) {
+  const element = h('div', {}, h('p', { class: 'hint' }, 'Checking the signatures…'));
+  verifyBundle(bytes, { acceptsLocal: true }).then(() => fill(element, content())).catch((error) => {
     if (error.check === undefined) console.error(error);
-    return [
+    fill(element,
       error.check !== 'browser' && notice('error', h('p', { role: 'alert' }, h('strong', {}, 'Do not trust this answer. '), words(error.message))),
-      summaryView(report.summary, namesInProof(report)),
-    ];
-  }
+      unchecked);
+  });
+  return element;
+}
+
+function boardWithFindings(report, markdown) {
+  // The answers have all reasons.
+  const { explanation } = report, others = explanation.summary.other_results.map((one) => ({ ...one, remark: null }));
+  const shown = { ...report, explanation: { ...explanation, summary: { ...explanation.summary, remark: null, other_results: others } } };
+  return h('div', { class: 'judged decision' },
+    h('p', { class: 'standing' }, levelLine(standingIn(report))), boardView(shown, { markdown }), decisionFindings(shown));
+}
+
+const verifiedScores = (bytes, report) => report.judged && afterVerification(bytes, () => scoreTable(report), null);
+
+const unexplainedCheck = (bytes, report) => report.aggregate && [notComputed(report), verifiedScores(bytes, report)];
+
+function unexplainedDecision(bytes, report, answer) {
+  const scores = verifiedScores(bytes, report);
+  return [
+    mergeNotice(report.merge), withheldNotice(report.aggregate.assurance), notComputed(report),
+    section('Answer', answer), scores && section('Scores', scores),
+  ];
 }
 
 // The warnings, and then the first answer beside the board.
 function decision(bytes, report, answer, markdown) {
-  const judged = h('div', {});
+  const { explanation } = report;
+  if (!explanation) return unexplainedDecision(bytes, report, answer);
+  const { board, confidence, summary: found, too_long: tooLong } = explanation, findings = summaryView(found, namesInProof(report));
+  const judged = board ? afterVerification(bytes, () => boardWithFindings(report, markdown), findings) : h('div', {}, findings);
   const warnings = [mergeNotice(report.merge), withheldNotice(report.aggregate.assurance) ??
-    confidenceWarning(report, objectionCount(report.summary, judged, report.confidence.judged)),
-  report.tooLong && notice('warn', h('p', { 'data-warning': 'answer_too_long' }, words(report.tooLong.message)))];
-  if (!report.board) return section('Answer', warnings, answer, fill(judged, summaryView(report.summary, namesInProof(report))));
-  fill(judged, h('p', { class: 'hint' }, 'Checking the signatures…'));
-  verifiedBoard(bytes, report, markdown).then((content) => fill(judged, content));
+    confidenceWarning(explanation, objectionCount(found, judged, confidence.judged)),
+  tooLong && notice('warn', h('p', { 'data-warning': 'answer_too_long' }, words(tooLong.message)))];
+  if (!board) return section('Answer', warnings, answer, judged);
   return [warnings, h('div', { class: 'two-columns outcome' }, section('Answer', answer), section('Why it won', judged))];
 }
 
+const unsignedParts = ({ explanation, aggregate, review, isCheck }) => explanation && aggregate && !review &&
+  h('p', { class: 'hint', 'data-unsigned': true },
+    isCheck ? 'The outcome and the findings are not signed, and this browser does not verify them.'
+      : 'The confidence and the scoreboard are not signed, and this browser does not verify them.');
+
 function unverified(state) {
   fill(state,
-    h('p', { class: 'hint' }, 'These data come from the proof. To verify it against a council that you trust, use the ',
+    h('p', { class: 'hint' }, 'The answers and the scores come from the proof. To verify it against a council that you trust, use the ',
       'button in the section “Verify”.'));
 }
 
@@ -118,20 +138,20 @@ function unrecordedPolicy({ roster, aggregate }) {
 }
 
 function summary(report, judges) {
-  const { answers, sheets } = report;
+  const { answers, sheets, explanation } = report;
   const who = namesInProof(report);
   const sheetCount = sheets.length - missing(sheets).length;
   const parts = [];
   if (report.aggregate && report.review) {
     parts.push(['Outcome', `A review with ${plural(report.review.findings.length, 'finding')}`]);
-  } else if (report.aggregate && report.check) {
-    parts.push(['Outcome', report.check.headline]);
+  } else if (report.aggregate && report.isCheck) {
+    parts.push(['Outcome', explanation?.check.headline ?? 'not computed']);
   } else if (report.aggregate) {
     const best = rankedAnswers(report)[0];
     const { assurance, support } = report.aggregate;
-    const { level, text } = report.confidence;
-    if (level && !report.board) parts.push(['Confidence', [levelBadge(level), ' ', text]]);
-    const isRanked = !report.board && !isSoloRound(report);
+    const { level, text } = explanation?.confidence ?? {}, byText = Boolean(explanation?.only_texts_compared);
+    if (level && !explanation.board) parts.push(['Confidence', [levelBadge(level), ' ', text]]);
+    const isRanked = !explanation?.board && !isSoloRound(report);
     if (isRanked) parts.push(
       [
         report.query.parent ? 'Ranked first' : firstPlace(assurance),
@@ -148,14 +168,15 @@ function summary(report, judges) {
       ...explainingFacts({
         support: isRanked && namesOf(report, support[best.answer.author]),
         answers: report.verdict.answerCount, assurance, judges,
-        unread: report.unread, isMinimum: !report.unread && report.uncompared.length > 0,
+        unread: byText, isMinimum: !byText && explanation?.uncompared.length !== 0,
       }, who));
     if (report.judged && !isSoloRound(report)) parts.push(
       [
         'Could faulty judges have decided this?',
         contestedInWords(report.aggregate.contested, sheetCount, report.panels.sheets.faulty)
-      ],
-      ['Dissent', dissent(report, sheetCount, who)]);
+      ]);
+    // Without the objections, "None" would read as an approval.
+    if (report.judged && !isSoloRound(report) && explanation) parts.push(['Dissent', dissent(report, sheetCount, who)]);
   } else {
     parts.push(['Outcome', OUTCOME[report.verdict.outcome] ?? String(report.verdict.outcome)]);
   }
@@ -176,7 +197,7 @@ function taking({ roster }, slots, noun, who) {
 
 function dissent(report, sheets, who) {
   const found = dissenters(report);
-  const objectors = report.confidence.objections.map(({ agent }) => [who.judge(agent), ' objects. ']);
+  const objectors = report.explanation.confidence.objections.map(({ agent }) => [who.judge(agent), ' objects. ']);
   if (found.length === 0 && objectors.length > 0) return objectors;
   if (found.length === 0 && report.sheets.some(ranksOnly)) return 'None. A judge that only ranks does not dissent.';
   if (found.length === 0) return 'None: all judges gave the first result their highest score.';

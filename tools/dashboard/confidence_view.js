@@ -1,8 +1,8 @@
-// The confidence and the summary of an answer for people, from a report of the node or of a proof.
+// The confidence and the summary of an answer for people, from a node's report.
 // Results and reasons come from members, so they are untrusted text.
 
 import { h, notice, words } from './dom.js';
-import { lineInWords, objectorsInWords } from './proof/summary_words.js';
+import { lineInWords, objectorsInWords } from './level_line.js';
 
 export const levelBadge = (level, label = level) =>
   level && h('span', { class: 'badge', 'data-level': level }, label);

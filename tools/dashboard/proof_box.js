@@ -1,9 +1,10 @@
 // Loads, decodes and shows the proof of a round.
 
 import { accountView } from './account_view.js';
-import { getBundle } from './api.js';
+import { getBundle, getExplanation } from './api.js';
 import { errorNotice, fill, h, notice } from './dom.js';
 import { bytes as size, code } from './format.js';
+import { isExplanationOf } from './report.js';
 import { loadParts } from './retries.js';
 
 export async function loadProof(box, id, round, signal) {
@@ -17,10 +18,15 @@ export async function loadProof(box, id, round, signal) {
     ]);
     const alone = await readBundle(own);
     const bytes = await withFirstPass(own, alone, signal);
-    const report = bytes === own ? alone : await readBundle(bytes);
-    fill(box, report.roundId === id
+    const signed = bytes === own ? alone : await readBundle(bytes);
+    if (signed.roundId !== id) {
+      fill(box, distrust('The node sent the proof of another round, ', code(signed.roundId)));
+      return;
+    }
+    const explanation = await getExplanation(id, signal), report = { ...signed, explanation };
+    fill(box, isExplanationOf(signed, explanation)
       ? bundleView(bytes, report, { markdown, actions: continueButton(report, signal) })
-      : ofAnotherRound(report.roundId));
+      : [distrust('The node\'s report does not match the proof'), bundleView(bytes, signed, { markdown })]);
   } catch (error) {
     if (signal.aborted) throw error;
     if (error.check === 'browser' && round.decent) {
@@ -55,9 +61,9 @@ async function withFirstPass(bytes, { merge }, signal) {
   return first ? new Uint8Array(await new Blob([first, bytes]).arrayBuffer()) : bytes;
 }
 
-function ofAnotherRound(roundId) {
+function distrust(problem, detail = null) {
   return notice('error',
-    h('p', {}, h('strong', {}, 'The node sent the proof of another round, '), code(roundId), '.'),
+    h('p', {}, h('strong', {}, problem), detail, '.'),
     h('p', {}, 'Do not trust it. Open this round on another node.'));
 }
 

@@ -1,17 +1,28 @@
 // Derives the ranking, dissent and missing members from the report of a proof.
+//
+// A page adds `explanation` to this report: the unsigned report of a node or of decentctl (`decent` in API.md), with the
+// confidence, the summary, the board and a check's findings. A proof from a file has none.
 
 import { namesInProof } from './names.js';
-import { countModels } from './proof/confidence.js';
 import { ranksOnly } from './proof/input.js';
+import { countModels } from './proof/models.js';
 import { isTableRow } from './proof/nonce_marks.js';
+
+/** Whether `explanation` is of this round, and names the signed winner. Only then may a page add it to the report. */
+export function isExplanationOf(report, explanation) {
+  const hasWinner = report.aggregate && !report.isCheck, winner = hasWinner ? rankedAnswers(report)[0].answer.name : null;
+  return explanation?.round_id === report.roundId && explanation.winner === winner && Boolean(explanation.check) === report.isCheck &&
+    (!explanation.board || explanation.board.rows[0].agent === winner);
+}
 
 const isWinnerFreeText = ({ aggregate, query }) =>
   !aggregate.assurance && query.sampling.responseFormat === '' && !isTableRow(query.nonce);
 
 // Nodes stop waiting for a judge that cannot change the winner. A member without an answer can be
 // offline, and a free text, a guard and the level high need each judge.
-function isNotNeeded({ aggregate, answers, panels, query, decisions, confidence }, { author, name, usable, abstain }) {
-  return Boolean(aggregate) && !usable && !abstain && query.candidates.length === 0 && confidence.level !== 'high' &&
+function isNotNeeded({ aggregate, answers, panels, query, decisions, explanation }, { author, name, usable, abstain }) {
+  return Boolean(aggregate) && !usable && !abstain && query.candidates.length === 0 &&
+    Boolean(explanation) && explanation.confidence.level !== 'high' &&
     !isWinnerFreeText({ aggregate, query }) &&
     (!panels.answers.members.includes(author) || answers.some((answer) => answer.author === author)) &&
     decisions.every(({ closedSheets }) => ['all_arrived', 'soft_deadline'].includes(closedSheets)) &&
@@ -35,18 +46,19 @@ export function withMissing(report) {
   };
 }
 
-/** The facts of levelLine(). REQUIRES: the round is decided. */
+/** The facts of levelLine(). REQUIRES: the round is decided, and has an explanation. */
 export function standingIn(report) {
   const { answers, sheets } = withMissing(report), missing = (slots) => slots.filter(({ usable }) => !usable).map(({ name }) => name);
+  const { confidence, summary, too_long: tooLong } = report.explanation;
   return {
-    confidence: report.confidence, summary: report.summary, answers: report.input.answers.length,
-    absent: missing(answers), unscored: missing(sheets), unread: report.tooLong?.agents, who: namesInProof(report),
+    confidence, summary, answers: report.input.answers.length,
+    absent: missing(answers), unscored: missing(sheets), unread: tooLong?.agents, who: namesInProof(report),
   };
 }
 
 /** Whether one asked member has answered alone, so that the round has no winner. */
-export const isSoloRound = ({ aggregate, panels, query, check, review }) =>
-  Boolean(aggregate) && panels.answers.size === 1 && query.candidates.length === 0 && !query.parent && !check && !review;
+export const isSoloRound = ({ aggregate, panels, query, review }) =>
+  Boolean(aggregate) && panels.answers.size === 1 && query.candidates.length === 0 && !query.parent && !review;
 
 export const answerBy = (report, author) =>
   report.answers.find((answer) => answer.author === author);
@@ -61,11 +73,12 @@ export function rankedAnswers(report) {
 }
 
 /** A judge's score of an answer from 0 to 20, as levels and calls read it (node/core/points.h). */
-export function pointsOf({ roster }, sheet, author) {
-  const scores = sheet.scores[author];
-  const overall = roster.readsClaims ? sheet.overall[author] : undefined;
-  return (overall ?? scores.reduce((sum, one) => sum + one, 0) / scores.length) / 1000;
+export function pointsOfEntry({ roster }, { scores, overall }) {
+  const counted = roster.readsClaims ? overall : null;
+  return (counted ?? scores.reduce((sum, one) => sum + one, 0) / scores.length) / 1000;
 }
+
+export const pointsOf = (report, sheet, author) => pointsOfEntry(report, { scores: sheet.scores[author], overall: sheet.overall[author] });
 
 /** The judges whose highest score is not for the winner's result: [{sheet, prefers: [names]}]. */
 export function dissenters(report) {

@@ -27,10 +27,11 @@ export async function rulesTable(report, onProgress) {
   // The rules have different lots, so they often choose different authors of one result.
   const same = report.aggregate.support[report.aggregate.ranking[0]];
   const others = all.filter(({ ranking }) => !same.includes(ranking[0])).length;
+  const comparesAll = report.explanation?.uncompared.length === 0;
   return h('div', {},
     h('p', {}, others === 0
       ? 'All rules choose the same result.'
-      : `${others} of ${all.length - 1} other rules choose another ${report.uncompared.length > 0 ? 'answer' : 'result'}.`),
+      : `${others} of ${all.length - 1} other rules choose another ${comparesAll ? 'result' : 'answer'}.`),
     plainTable('The winner of each rule',
       ['Rule', 'Winner', 'Score', 'Ranking'],
       all.map((one) => ruleRow(report, one, same))));

@@ -1,5 +1,5 @@
-// The scoreboard of a round (proof/scoreboard.js): a row for each answer, and a column for each judge. The explicit
-// roles keep it a table for screen readers where a narrow box draws each row in two lines.
+// The scoreboard of a round (`board` in a node's report): a row for each answer, and a column for each judge. The
+// explicit roles keep it a table for screen readers where a narrow box draws each row in two lines.
 
 import { boxedText } from './answers.js';
 import { findingParts, remarkView } from './confidence_view.js';
@@ -7,12 +7,17 @@ import { append, fill, h, words } from './dom.js';
 import { plural } from './format.js';
 import { icon } from './icons.js';
 import { namesInProof } from './names.js';
-import { boardInWords, unitOf } from './proof/scoreboard_words.js';
 import { reasonsFor } from './reasons.js';
 import { judgesOf } from './report.js';
 
 const MAX_JUDGES = 5, MAX_ROWS = 4;  // without a click
 const MAX_REPEATED_LENGTH = 24;
+
+// Of a judge's single score. A cell can be the mean of the criteria, which is another number.
+const unitOf = ({ reads }) => (reads === 'overall' ? 'of 20' : 'of 20 overall');
+
+// A template has each member's name in braces.
+const labelled = (template, who) => template.replaceAll(/\{(.+?)\}/g, (_, name) => who.text(name));
 
 const cell = (attributes, ...children) => h('td', { role: 'cell', ...attributes }, children);
 const rowHeader = (...children) => h('th', { role: 'rowheader', scope: 'row' }, children);
@@ -137,27 +142,27 @@ class Board {
 }
 
 /**
- * REQUIRES, here and below: the report has a board, and its proof is valid. markdown(text): as for wholeText().
+ * REQUIRES, here and below: the report's explanation has a board, and its proof is valid. markdown(text): as for wholeText().
  * actionOf(answer): a button below an opened answer, if the page has one.
  */
 export function boardView(report, { markdown, actionOf } = {}) {
-  const { board, summary } = report, who = namesInProof(report);
-  const { caption, sentence, notes, legend } = boardInWords(board, who.text);
+  const { board, summary } = report.explanation, who = namesInProof(report);
+  const { caption, sentence, notes, legend } = board.templates, text = (template) => words(labelled(template, who));
   const answerOf = (author) => {
     const answer = report.answers.find(({ name }) => name === author);
     return h('div', { class: 'answer' }, boxedText(answer, markdown), reasonsFor(author, judgesOf(report), who), actionOf?.(answer));
   };
-  return h('div', { class: 'board' }, h('p', { class: 'why' }, words(sentence)), notes.map((note) => h('p', { class: 'note' }, words(note))),
+  return h('div', { class: 'board' }, h('p', { class: 'why' }, text(sentence)), notes.map((note) => h('p', { class: 'note' }, text(note))),
     new Board(board, who, caption, summary.other_results, answerOf).element,
     legend.length > 0 && h('ul', { class: 'legend', 'aria-label': 'Marks' },
-      legend.map(({ mark, text }) => h('li', {}, h('b', {}, mark), ' ', words(text)))));
+      legend.map((line) => h('li', {}, h('b', {}, line.mark), ' ', text(line.text)))));
 }
 
 /** The objections or the remark below a board. revise(): the action of a button, if the page has one. */
 export function decisionFindings(report, revise = null) {
-  const { board, summary, confidence } = report, who = namesInProof(report);
+  const { board, summary, confidence } = report.explanation, who = namesInProof(report);
   return findingParts(summary, who, {
     winner: board.rows[0].agent, revise, unit: unitOf(board), further: confidence.objections.slice(summary.objections.length),
-    others: boardInWords(board, who.text).others,
+    others: board.templates.others && labelled(board.templates.others, who),
   });
 }

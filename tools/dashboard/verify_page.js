@@ -2,11 +2,18 @@
 
 import { announce, errorNotice, fill, h, notice, visible } from './dom.js';
 import { bytes as size, code } from './format.js';
+import { isExplanationOf } from './report.js';
 import { loadParts } from './retries.js';
 
 const MAX_BYTES = 176 * 2 ** 20;  // for 128 nodes: SPEC, section 9
 
-export async function render(main, { signal }) {
+// `decentctl verify PROOF --page` has written the report. Anyone who has had the file can have changed it.
+const unsignedReport = () => notice('', h('p', { 'data-embedded': true }, h('strong', {}, 'Unsigned report. '),
+  'decentctl has written the confidence, the scoreboard and the findings into this file, and anyone can change them. ',
+  'To compute them again, download the proof, and run ', code('decentctl verify'), '.'));
+
+/** `embedded`: {proof in Base64, report}, if decentctl has written them into the page. */
+export async function render(main, { signal, embedded = null }) {
   const input = h('input', { type: 'file', id: 'bundle-file' });
   const view = h('div', { class: 'proof' });
   const drop = h('div', { class: 'drop' }, h('label', { for: 'bundle-file'
@@ -20,7 +27,7 @@ export async function render(main, { signal }) {
     drop, view);
 
   let latest = 0;
-  const open = async (file) => {
+  const open = async (file, explanation = null) => {
     if (!file) return;
     const turn = ++latest;
     const isPast = () => signal.aborted || turn !== latest;  // the user has chosen another file
@@ -38,10 +45,12 @@ export async function render(main, { signal }) {
       const receipt = receiptView(bytes);
       const report = receipt ?? await readBundle(bytes);
       if (isPast()) return;
+      const isExplained = !receipt && isExplanationOf(report, explanation);
       fill(view,
         h('p', { class: 'hint' }, 'File ', h('bdi', {}, visible(file.name)), ', round ',
           code(report.roundId)),
-        receipt?.view ?? bundleView(bytes, report));
+        isExplained && unsignedReport(),
+        receipt?.view ?? bundleView(bytes, isExplained ? { ...report, explanation } : report));
       announce('The proof is loaded. Use the button “Verify in this browser” to verify it.');
     } catch (error) {
       if (isPast()) return;
@@ -66,6 +75,9 @@ export async function render(main, { signal }) {
     drop.classList.remove('over');
     open(event.dataTransfer.files[0]);
   }, { signal });
+  if (!embedded) return;
+  const proof = Uint8Array.from(atob(embedded.proof), (letter) => letter.charCodeAt(0));
+  await open(new File([proof], 'within this page'), embedded.report);
 }
 
 function unreadable(error) {

@@ -2,7 +2,6 @@
 // shown. After a reload or a lost connection, it never starts a round that is already paid.
 
 import { cancelRound, followEvents, get, getOnce, postForEvents } from '../api.js';
-import { findingsMarkdown, findingsOf } from '../check_findings.js';
 import { objectionInWords } from '../confidence_view.js';
 import { ranksOnly } from '../proof/input.js';
 import { delay } from '../retries.js';
@@ -288,17 +287,16 @@ class Asking {
     }
   }
 
-  // Later questions contain the findings, so they come from the proof, and never from the node's reply.
+  // Later questions contain the findings, so the proof must show a check of this conversation.
   async findingsOf(decent) {
     const { round_id: round, check } = decent;
     if (check?.cause === 'failed') throw Object.assign(failure('the check has failed'), { decent });
     const { report, reason, again } = await verifyTurn(this.turns.with(-1, { ...this.turn, answer: { round } }), this.signal);
     // A proof that is not available counts as a lost connection, so that the user can keep waiting.
     if (!report) throw Object.assign(failure(reason), again && { status: 0 });
-    return {
-      round, text: await findingsMarkdown(report), calls: [], bill: billOf(decent),
-      facts: { check: findingsOf(report), agents: modelsOf(decent) },
-    };
+    const { markdown, ...findings } = report.explanation.check;
+    delete findings.text;  // the checked turn has it
+    return { round, text: markdown, calls: [], bill: billOf(decent), facts: { check: findings, agents: modelsOf(decent) } };
   }
 
   async answerOf(decent) {

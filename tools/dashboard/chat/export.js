@@ -2,7 +2,7 @@
 
 import { objectionInWords } from '../confidence_view.js';
 import { h, visible } from '../dom.js';
-import { levelInWords } from '../proof/summary_words.js';
+import { levelInWords } from '../level_line.js';
 import { answerText, isCheck, quoted } from './request.js';
 
 // The file can reach a terminal, so invisible characters become their code points, as on the page.

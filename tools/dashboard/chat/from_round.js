@@ -1,6 +1,5 @@
 // Copies the conversation of a round's proof into this browser's chat, with its choice of members.
 
-import { findingsMarkdown } from '../check_findings.js';
 import { withCalls } from '../format.js';
 import { ASK_FOR_CHECK, CHECK_MODEL, isCheckFindings } from '../proof/check_words.js';
 import { markOfCheck } from '../proof/nonce_marks.js';
@@ -28,11 +27,11 @@ function checkedBy(round, turns) {
 }
 
 // {members, receivers} for follow-ups. This browser can still have the conversation of a check without a mark.
-async function audienceOf({ query: { members: names = [], nonce }, roster, roundId, check }) {
+async function audienceOf({ query: { members: names = [], nonce }, roster, roundId, isCheck }) {
   const receivers = membersOf(roster.nodes);
   const members = names.length === 0 ? null : roster.nodes.filter(({ name }) => names.includes(name))
     .map(({ name, modelFamily }) => ({ name, model: modelFamily || null }));
-  if (!check) return { members, receivers };
+  if (!isCheck) return { members, receivers };
   const mark = markOfCheck(nonce);
   if (members || mark) return { members: choiceOfCheck(members, mark), receivers };
   for (const { id } of await list()) {
@@ -48,8 +47,8 @@ async function turnsOf(report) {
   const turns = [], options = {};
   // The last message of a second pass quotes the first answers.
   const all = [...parent ? messages.slice(0, -1) : messages, { role: 'assistant', content: replyOf(report) }];
-  if (report.check && report.aggregate)
-    all.push({ role: 'user', content: ASK_FOR_CHECK }, { role: 'assistant', content: await findingsMarkdown(report) });
+  if (report.isCheck && report.aggregate)
+    all.push({ role: 'user', content: ASK_FOR_CHECK }, { role: 'assistant', content: report.explanation.check.markdown });
   for (const { role, content, toolCalls, images = [] } of all) {
     if (role === 'system') {
       options.system = joined(options.system, content);
@@ -72,7 +71,7 @@ async function turnsOf(report) {
   }));
 }
 
-/** Resolves to the id of the new conversation. */
+/** Resolves to the id of the new conversation. REQUIRES: the report has an explanation. */
 export async function copyToChat(report) {
   const id = newId(), turns = await turnsOf(report);
   await change(id, () => ({ id, title: titleOf(turns[0]), updated: Date.now(), turns }));

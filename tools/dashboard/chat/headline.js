@@ -32,7 +32,7 @@ export function headline(facts, checked, reply) {
 
 /** The board and the findings. The board is open if it has more to show than an agreement. REQUIRES: `facts.hasBoard`. */
 export function foldedBoard(report, { summary, absent, unscored, winner }, { choose, revise }) {
-  const { rows } = report.board, isUnread = rows.some(({ cells }) => cells.some((cell) => cell?.unread));
+  const { rows } = report.explanation.board, isUnread = rows.some(({ cells }) => cells.some((cell) => cell?.unread));
   const open = isUnread || [summary.other_results, summary.objections, absent, unscored].some(({ length }) => length > 0);
   return h('div', { class: 'judged decision' },
     h('details', { class: 'scores', open }, h('summary', {}, icon('down'), `Scoreboard of ${plural(rows.length, 'answer')}`),

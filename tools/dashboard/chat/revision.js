@@ -1,5 +1,5 @@
 // A revision that has left the first answer in place. The user has already read that answer, so a
-// proposal or one line replaces it. New texts and scores come only from the proof.
+// proposal or one line replaces it. New texts come only from the proof.
 
 import { objectionCount, reasonView, summaryView } from '../confidence_view.js';
 import { h, notice, words } from '../dom.js';
@@ -11,7 +11,7 @@ import { rankedAnswers } from '../report.js';
 const CUT = new Map([['length', 'the model\'s limit of tokens'], ['content_filter', 'the provider\'s content filter']]);
 
 /** `checked`: from verifyTurn(), or null. */
-export const proposalIn = (checked) => checked?.report?.merge?.unconfirmed ?? null;
+export const proposalIn = (checked) => checked?.report?.explanation.merge?.unconfirmed ?? null;
 
 const bestOf = (report) => rankedAnswers(report)[0].answer;
 

@@ -11,7 +11,6 @@ import { markdown } from '../markdown/view.js';
 import { mergeNotice } from '../merge_notice.js';
 import { member, namesInProof, namesInReports, oneWord } from '../names.js';
 import { onTrustChange, relationTo, trustCouncil } from '../own_council.js';
-import { disputed } from '../proof/summary_words.js';
 import { panelsOf, rankedAnswers, standingIn, withMissing } from '../report.js';
 import { continueButton } from './draft_card.js';
 import { isCheck, isUnrevised } from './request.js';
@@ -28,19 +27,24 @@ const MARKS = {
   foreign: { kind: 'foreign', label: 'not your council', advice: 'You trust other councils than this one.' },
 };
 
-const hasBoard = ({ board, signaturesChecked }) => Boolean(board) && signaturesChecked;
+const hasBoard = ({ explanation, signaturesChecked }) => Boolean(explanation.board) && signaturesChecked;
 
-/** From the proof. Without one, from the node's account, but an invalid proof leaves no level. */
+// The winner's result, and those that contradict it. Empty if none does, as with essays and greetings.
+function disputed(results, basis) {
+  if (['good_scores', 'weak_scores', 'judgement'].includes(basis)) return [];
+  const different = results.filter(({ claim }, place) => claim || place === 0 || basis === 'disagreement');
+  return different.length > 1 ? different : [];
+}
+
+/** From the proof and its explanation. Without them, from the stored account, but an invalid proof leaves no level. */
 export function factsOf({ facts, absences = [] }, checked) {
-  // The page has derived the stored findings from the proof.
+  // Follow-ups contain the stored findings, so the page shows these.
   if (facts.check) return { ...facts, who: checked?.report ? namesInProof(checked.report) : namesInReports([facts]) };
   if (!checked?.report) {
-    const hasResults = !['good_scores', 'weak_scores'].includes(facts.confidence?.basis);
-    const results = facts.results.map((one) => ({ ...one, stated: hasResults && Boolean(one.claim) }));
     const confidence = checked?.state === 'invalid' ? null : facts.confidence;
     const summary = confidence && !facts.assurance?.withheld ? facts.summary : null;
     const absent = absences.filter(({ part }) => part === 'answer').map(({ agent }) => agent);
-    return { ...facts, confidence, summary, absent, results: disputed(results, confidence?.basis), who: namesInReports([facts]) };
+    return { ...facts, confidence, summary, absent, results: disputed(facts.results, confidence?.basis), who: namesInReports([facts]) };
   }
   const { report } = checked, [{ answer }] = rankedAnswers(report);
   return {
@@ -149,14 +153,14 @@ function answerCards(report, label, isFinal, { chosen, choose, isHidden }) {
 
 function comparison({ report, first }, choice) {
   if (report.review) return missingAnswers(report);
-  if (report.check) return answerCards(report, 'The members\' own answers', false, choice);
+  if (report.isCheck) return answerCards(report, 'The members\' own answers', false, choice);
   // A board's rows have the answers, but cannot mark the user's choice.
   const merged = first !== report, hasRows = report.signaturesChecked && !choice.chosen && !choice.isHidden;
   return [
-    merged && [mergeNotice(report.merge)?.[0], hasRows && first.board
+    merged && [mergeNotice(report.merge)?.[0], hasRows && first.explanation.board
       ? [h('h3', {}, 'The first pass'), h('div', { class: 'judged' }, boardWithAnswers(first, null, choice.choose), decisionFindings(first))]
       : answerCards(first, 'Answers of the first pass', false, choice)],
-    !(hasRows && report.board) && answerCards(report, merged ? 'Merged answers' : 'All answers', true, choice),
+    !(hasRows && report.explanation.board) && answerCards(report, merged ? 'Merged answers' : 'All answers', true, choice),
   ];
 }
 
@@ -166,9 +170,10 @@ function comparison({ report, first }, choice) {
  */
 export function bestAnswer(report, use) {
   if (!report) return null;
-  const ranked = rankedAnswers(report).map(({ answer }) => answer), others = report.check.other_results;
+  const { check: { other_results: others }, accepted } = report.explanation;
+  const ranked = rankedAnswers(report).map(({ answer }) => answer);
   const offered = others.length > 0 ? others.map(({ rank }) => ranked[rank - 1]) : ranked.slice(0, 1);
-  const answer = offered.find(({ author }) => report.accepted.includes(author));
+  const answer = offered.find(({ name }) => accepted.includes(name));
   if (!answer) return null;
   const { name, model, text, toolCalls } = answer;
   const onclick = () => use({ member: name, model: oneWord(model), text }, namesInProof(report).text(name));

@@ -108,17 +108,3 @@ export const hasRepeatedName = (json) => Boolean(read(json)?.repeated);
 // Without white space and needless escapes, and with plain numbers. The text has a canonical value.
 export const normalSpelling = (json) =>
   Array.from(tokensOf(json, /["[\]{},:]|[\w.+-]+/g), scalarOf).join('');
-
-// A tree of {members, items, value}. `members` is a Map for an object, and null for other values.
-// Only those have the canonical `value`. The text has a canonical value.
-export function readFields(json) {
-  const tokens = tokensOf(json);
-  const spelled = ({ members, value }) => value ?? `{${[...members].map(([name, one]) => JSON.stringify(name) + spelled(one)).sort()}}`;
-  const fieldOf = (token) => {
-    if (token === '{') return { members: new Map(Array.from(itemsOf(tokens, 0), (name) => [stringOf(name), next()])), items: [] };
-    const items = token === '[' ? Array.from(itemsOf(tokens, 0), fieldOf) : [];
-    return { members: null, items, value: token === '[' ? `[${items.map(spelled)}]` : scalarOf(token) };
-  };
-  const next = () => fieldOf(tokens.next().value);
-  return next();
-}

@@ -7,7 +7,7 @@ export const CHECK_MODEL = 'decent-check';
 export const ASK_FOR_CHECK = 'Let the council check this answer.';
 
 const LAST_MESSAGE = 'Reply to the message above.', MAX_TEXT_BYTES = 256 * 1024;
-const HEADING = '**Check of the council**', MARK_DIGITS = 12;
+const MARK_DIGITS = 12;
 const FINDINGS = /^[ \t-\r]*(\*\*Check of the council\*\*[^]*)(, check \w+\*)[ \t-\r]*$/;
 
 const bytesOf = (text) => new TextEncoder().encode(text);
@@ -23,9 +23,7 @@ export function isCheckQuery({ parent, policy, messages }) {
 const markOf = async (text) =>
   `, check ${toHex(await sha256(bytesOf(text.replaceAll(/[ \t-\r]/g, '')))).slice(0, MARK_DIGITS)}*`;
 
-/** Models imitate earlier turns, so the findings end with their own digest. `body` ends within emphasis. */
-export const markedFindings = async (body) => HEADING + body + await markOf(HEADING + body);
-
+/** Models imitate earlier turns, so the findings end with their own digest. */
 export async function isCheckFindings(text) {
   const [, findings, mark] = FINDINGS.exec(text) ?? [];
   return findings !== undefined && mark === await markOf(findings);

@@ -15,7 +15,7 @@ function callKey(call, prose = []) {
 }
 
 // String.trim removes more kinds of white space than the nodes do.
-export function trimmed(text) {
+function trimmed(text) {
   const isSpace = (at) => ' \t\r\n'.includes(text[at]);
   let start = 0, end = text.length;
   while (start < end && isSpace(start)) ++start;
@@ -69,9 +69,8 @@ export const ranksOnly = ({ scorer }) => (scorer ?? '').split(' ').at(-1).starts
 //
 // Both lists are ascending by author, without abstentions. `text` is equal for equal bytes,
 // `result` for equal results, and `key` for calls that differ at most in prose arguments.
-export async function inputOf({ roster, roundId, query, panels, answers, sheets },
-    structured = readsClaims(roster) && query.sampling.responseFormat !== '') {
-  const rule = RULES[roster.rule];
+export async function inputOf({ roster, roundId, query, panels, answers, sheets }) {
+  const rule = RULES[roster.rule], structured = readsClaims(roster) && query.sampling.responseFormat !== '';
   return {
     answers: await Promise.all(answers.filter(({ value }) => value.answer)
         .map((slot) => answerOf(slot, query.offer, structured))),

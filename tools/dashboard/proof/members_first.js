@@ -12,7 +12,7 @@ const FAULTLESS = 15_000, NOISE = 3_000;  // milli-points
 const CONTENDER = 0, OUTVOTED = -1, INVALID = -2;
 
 /** Whether the judge of this sheet finds fault with `answer` in comparison with `rival`. */
-export function findsFault(table, sheet, answer, rival) {
+function findsFault(table, sheet, answer, rival) {
   const total = table.total(sheet, answer);
   return total < FAULTLESS * table.criteria && table.total(sheet, rival) > total + NOISE * table.criteria;
 }

@@ -29,7 +29,7 @@ const AFTER_DRAFTS =
   'mention them.';
 
 // The positions of the answers to quote, best first.
-export function draftsOf({ roster, input, aggregate }) {
+function draftsOf({ roster, input, aggregate }) {
   const isRejected = (position) => {
     const rejections =
       countIf(input.sheets, ({ entries }) => overallOf(entries[position]) <= REJECTING_SCORE);
@@ -53,7 +53,7 @@ export function allowsSecondPass(first) {
 }
 
 // At most `limit` bytes, without a part of a character.
-export function prefixOf(bytes, limit) {
+function prefixOf(bytes, limit) {
   let end = Math.min(limit, bytes.length);
   while ((bytes[end] & 0xC0) === 0x80) --end;
   return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.subarray(0, end));

@@ -8,9 +8,5 @@ const begins = (nonce, mark) => (typeof nonce === 'string' ? nonce : toHex(nonce
 
 export const isTableRow = (nonce) => begins(nonce, 'rows');
 
-/** 'low', 'medium', 'high', or undefined without a minimum. */
-export const minimumOf = (nonce) => ['low', 'medium', 'high']
-  .find((_, i) => ['minconf', 'rows'].some((mark) => begins(nonce, mark + String.fromCharCode(i + 1))));
-
 /** SAME_MEMBERS, the mark of a check with other members than its conversation, or ''. */
 export const markOfCheck = (nonce) => [SAME_MEMBERS, 'chk-else'].find((mark) => begins(nonce, mark)) ?? '';

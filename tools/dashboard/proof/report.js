@@ -7,18 +7,15 @@
 // whose answers the judge's server refused (scores of 0). `partial` lists the authors whose answers
 // it scored without reading everything. `reasons`, `claims`, `overall`, `losses` and `support` (the
 // authors of the same result) also have the author's index as key. `aggregate` and `input` are null
-// unless the round is decided.
+// unless the round is decided. `parent` of a sheet is its entry for the checked text or the first winner.
+//
+// The confidence, the scoreboard and a check's outcome are not signed, so only a node's report has them.
 import { aggregate } from './aggregate.js';
 import { assuranceOf, heldForExhausted } from './assurance.js';
-import { boardOf } from './scoreboard.js';
 import { fromHex, toHex } from './bytes.js';
-import { checkOf } from './check.js';
 import { isCheckQuery } from './check_words.js';
-import { comparesNoTexts, confidenceOf, statesResult, uncomparedAnswers } from './confidence.js';
 import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName, readsClaims } from './roster.js';
-import { shownSupport, standingOf, summaryOf } from './summary.js';
-import { tooLongOf } from './too_long.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
 
 const byAuthor = (items, values) =>
@@ -66,6 +63,7 @@ function sheetOf(checked, { author, digest, value: { sheet, abstain } }) {
         (sheet?.entries ?? []).filter((e) => e.claim !== '').map((e) => [e.author, e.claim])),
     overall: Object.fromEntries(
         (sheet?.entries ?? []).filter((e) => e.overall !== null).map((e) => [e.author, e.overall])),
+    parent: sheet?.parentWinner ?? null,
     scorer: sheet?.scorer ?? null, usage: sheet?.usage ?? {}, abstain: abstain ?? null,
     distance: result && row >= 0 ? result.sheetDistance[row] : null,
   };
@@ -86,6 +84,14 @@ function verdictOf({ verdict, input }) {
   };
 }
 
+// The winner and those answers of its support of which each pair has the same result, ascending.
+function agreeingWithWinner({ ranking: [winner, ...others], support }) {
+  const areSame = (a, b) => support[a].includes(b) || support[b].includes(a), agreeing = [winner];
+  const order = others.filter((one) => support[winner].includes(one)).sort((a, b) => support[b].length - support[a].length);
+  for (const next of order) if (agreeing.every((one) => areSame(one, next))) agreeing.push(next);
+  return agreeing.sort((a, b) => a - b);
+}
+
 function aggregateOf(roster, rule, input, result) {
   const authorsAt = (positions) => positions.map((position) => input.answers[position].author);
   return {
@@ -95,7 +101,7 @@ function aggregateOf(roster, rule, input, result) {
     tie: result.tie,
     contested: result.contested,
     losses: byAuthor(input.answers, result.losses),
-    support: byAuthor(input.answers, shownSupport(result).map(authorsAt)),
+    support: byAuthor(input.answers, result.support.with(result.ranking[0], agreeingWithWinner(result)).map(authorsAt)),
     assurance: assuranceOf(roster, input, result.ranking[0]),
     sheetDistance: byAuthor(input.sheets, result.sheetDistance),
     digest: toHex(result.digest),
@@ -120,13 +126,13 @@ function deliveredText({ roster, query, input, answers, reply, aggregate: { rank
   return authors.length > roster.faultyMembers ? text : '';
 }
 
-// REQUIRES: `checker` (verify.js) has run. `second`: the second pass after it, or null.
-export function makeReport(checked, second = null) {
+// REQUIRES: `checker` (verify.js) has run.
+export function makeReport(checked) {
   const { roster, verdict, input, panels } = checked;
   const isDecided = verdict.outcome === DECIDED;
   const panel = ({ members, size, faulty, minimum, gate }) => (
     { members, size, faulty, minimum, gate });
-  const report = {
+  return {
     clusterId: checked.clusterId,
     authenticated: checked.authenticated,
     signaturesChecked: checked.signaturesChecked,
@@ -140,15 +146,8 @@ export function makeReport(checked, second = null) {
     verdict: verdictOf(checked),
     judged: !isDecided || verdict.sheetCount > 0,  // false: equal answers decided
     deliveredText: isDecided ? deliveredText(checked) : null,
-    confidence: confidenceOf(checked, second),
-    unread: isDecided && checked.query.candidates.length === 0 && comparesNoTexts(checked),
-    uncompared: isDecided ? uncomparedAnswers(checked).map((position) => input.answers[position].author) : [],
-    // The authors whose answers state a result, unlike essays and greetings.
-    withResult: isDecided ? input.answers.filter((_, i) => statesResult(checked, i)).map(({ author }) => author) : [],
-    accepted: isDecided ? input.answers.filter((_, i) => standingOf(checked, i) === 'accepted').map(({ author }) => author) : [],
-    tooLong: isDecided ? tooLongOf(checked) : null,
     ...(checked.query.review && { review: reviewOf(checked) }),
-    ...(isCheckQuery(checked.query) && { check: checkOf(checked) }),
+    isCheck: isCheckQuery(checked.query),
     criteria: roster.criteria,
     aggregate: isDecided ? deliveredAggregate(checked) : null,
     input: isDecided ? {
@@ -157,8 +156,6 @@ export function makeReport(checked, second = null) {
     } : null,
     checks: checked.checks,
   };
-  const summary = summaryOf(checked, second, report);
-  return { ...report, summary, board: boardOf(checked, { ...report, summary }) };
 }
 
 // The result of each rule for the same score sheets: the report's `aggregate` with `winner` (an

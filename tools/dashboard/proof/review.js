@@ -1,6 +1,6 @@
 // The findings of a review (SPEC.md, "Reviews"; node/core/review.cc), in the form of the API's
 // `decent.findings` and `decent.reviewers`.
-import { hasDifferentModels } from './confidence.js';
+import { hasDifferentModels } from './models.js';
 import { PHASE_ANSWER, PHASE_SHEET } from './roster.js';
 import { countIf, minSheets } from './support.js';
 

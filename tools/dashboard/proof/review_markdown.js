@@ -2,9 +2,7 @@
 
 const NON_JOINER = '\u200c';
 
-/** `spared`: a mark that stays without a backslash. */
-export const inert = (text, spared = null) => text.replace(/`[^`]+`|[`\\*_[\]<>&~|$@#]|:(?=\/)|[wW]{2}\./g, (found) => {
-  if (found === spared) return found;
+const inert = (text) => text.replace(/`[^`]+`|[`\\*_[\]<>&~|$@#]|:(?=\/)|[wW]{2}\./g, (found) => {
   if (found[0] === '`') return found.length > 1 ? found : '\'';
   if (found.endsWith('.')) return `${found.slice(0, 2)}${NON_JOINER}.`;
   return '@#:'.includes(found) ? found + NON_JOINER : `\\${found}`;

@@ -1,5 +1,5 @@
 // Decides which answers have the same result (SPEC.md, section 8; node/core/aggregate/same_result.h).
-// Rankings, levels and checks all ask this class. Answers are named by their position in the input.
+// Answers are named by their position in the input.
 import { compare } from './bytes.js';
 import { lotsOfAuthors } from './ranking.js';
 import { readsClaims } from './roster.js';
@@ -35,13 +35,13 @@ export class SameResults {
     return new SameResults(roster, input, await lotsOfAuthors(input));
   }
 
-  /** `lots`: of the answers. An answer with `isGiven` is the text of a check, and no member's. */
+  /** `lots`: of the answers. */
   constructor(roster, input, lots) {
     const { answers } = input;
     this.#input = input;
     this.#minShared = minShared(roster);
     this.#minJudges = enoughJudges(roster, input);
-    this.#equal = answers.map(({ result }) => countIf(answers, (one) => one.result === result && !one.isGiven));
+    this.#equal = answers.map(({ result }) => countIf(answers, (one) => one.result === result));
     this.all = [...answers.keys()];
     this.copies = this.all.map((i) => this.all.filter((j) => this.isCopy(i, j)));
     // The copy whose entries count for all copies.

@@ -1,35 +1,18 @@
 // The second pass of decent-merge inside its round (SPEC.md, section 8;
 // node/core/second_pass.cc). The first winner stays unless the judges clearly prefer the new one.
-import { inputOf } from './input.js';
-import { MAX_CANDIDATES, MAX_NODES } from './limits.js';
-import { SameResults } from './same_result.js';
 import { countIf, enoughJudges } from './support.js';
 
 const CLEAR_MARGIN = 3000, WITHOUT_FAULT = 15000;  // in milli-points
 
 // The finish reason of a reply without text: the client receives the reply of the first round.
-export const FIRST_WINNER_STAYS = 'first_winner_stays';
+const FIRST_WINNER_STAYS = 'first_winner_stays';
 
 export const overallOf = ({ overall, scores }) =>
   overall ?? Math.floor(scores.reduce((sum, score) => sum + score, 0) / scores.length);
 
-export const wasRead = (entry) => !entry.declined && !entry.partial;
+const wasRead = (entry) => !entry.declined && !entry.partial;
 const clearlyPrefers = (one, other) =>
   wasRead(one) && overallOf(one) > overallOf(other) + CLEAR_MARGIN;
-
-/**
- * The round in which the parent's text is the last answer, so that the code of results and levels applies
- * to it. It has those of the `slots` of sheets that score this text. `structured`: as for inputOf.
- */
-export async function roundWithParent({ roster, roundId, panels, query, answers: own }, slots, structured) {
-  const given = { author: MAX_NODES + MAX_CANDIDATES, value: { answer: { text: query.parent.winner, toolCalls: [] } } };
-  const answers = [...own, given];
-  const sheets = slots.filter(({ value }) => value.sheet?.parentWinner).map(({ value: { sheet }, ...slot }) =>
-    ({ ...slot, value: { sheet: { entries: [...sheet.entries, sheet.parentWinner] } } }));
-  const input = await inputOf({ roster, roundId, query, panels, answers, sheets }, structured);
-  input.answers.at(-1).isGiven = true;
-  return { roster, query, panels, answers, input, results: await SameResults.of(roster, input) };
-}
 
 // {forNew, forFirst, needed, replaces}: the judges that clearly prefer the answer at `position`, or
 // the first winner.

@@ -15,9 +15,6 @@ export const minShared = (roster) => moreThan(roster.faultyInRole[PHASE_ANSWER])
 export const minSheets = (roster) => moreThan(roster.faultyInRole[PHASE_SHEET]);   // of levels and checks
 export const minMembers = (roster) => moreThan(roster.faultyMembers);              // of any role
 
-// The answers whose common result or field puts another one in doubt.
-export const minRivals = ({ roster, input }) => Math.min(minShared(roster), moreThan(input.asked >> 1));
-
 // The proposers of an `agreed` call.
 export const minProposers = (roster) =>
   Math.max(minShared(roster), Math.min(minMembers(roster), countIf(roster.nodes, ({ worker }) => worker)));

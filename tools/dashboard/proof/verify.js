@@ -11,12 +11,11 @@
 //
 // The bytes can also be the bundles of both passes of decent-merge, one after the other. The report
 // then describes the round whose reply the client receives. With a second pass, it has `merge`.
-// The bundle of a check is complete alone, and its report has `check` instead.
+// The bundle of a check is complete alone, and its report has `isCheck` instead.
 import { aggregate } from './aggregate.js';
 import { equal, toHex } from './bytes.js';
 import { decodeBundle, firstBundleSize } from './bundle.js';
 import { candidateSlot } from './candidates.js';
-import { roundWithText } from './check.js';
 import { isCheckQuery } from './check_words.js';
 import { ZERO_DIGEST, digestOfSet, sha256 } from './digest.js';
 import { requireEd25519 } from './ed25519.js';
@@ -29,10 +28,8 @@ import { encodeReply, replyOf } from './reply.js';
 import { reviewOf } from './review.js';
 import { reviewMarkdown } from './review_markdown.js';
 import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, onlyMember, panelsOf } from './roster.js';
-import { SameResults } from './same_result.js';
-import { replyOfSecondPass, roundWithParent } from './second_pass.js';
+import { replyOfSecondPass } from './second_pass.js';
 import { Statements, areEchoes } from './statements.js';
-import { unconfirmedOf } from './unconfirmed.js';
 import { needsNoJudges } from './unjudged.js';
 import {
   CANCELLED, DECIDED, TOO_FEW_ANSWERS, decodeVerdict, describeVerdict, expectedOutcome,
@@ -58,24 +55,22 @@ export async function verifyBundle(bytes, { trustedClusterId = null, onProgress 
   return check(bytes, { checkSignatures: true, trusted, onProgress, acceptsLocal });
 }
 
-const mergeReport = (second, hasFirstProof) => ({ ...mergeOf(second, hasFirstProof), unconfirmed: unconfirmedOf(second) });
-
 async function check(input, options) {
   const bytes = input instanceof ArrayBuffer ? new Uint8Array(input) : input;
   const size = firstBundleSize(bytes);
   const one = await checkBundle(bytes.subarray(0, size), options);
   if (size === bytes.length) {
     const report = makeReport(one);
-    return { ...report, ...(one.query.parent && !report.check && { merge: mergeReport(one, false) }) };
+    return { ...report, ...(one.query.parent && !report.isCheck && { merge: mergeOf(one, false) }) };
   }
   const other = await checkBundle(bytes.subarray(size), options);
   const [first, second] = one.query.parent ? [other, one] : [one, other];
   await checkSecondPass(first, second);
-  const merge = mergeReport(second, true), delivered = merge.status === 'replaced' ? second : first;
+  const merge = mergeOf(second, true), delivered = merge.status === 'replaced' ? second : first;
   if (merge.quotationChecked) {
     delivered.passed('parent', `round ${merge.secondRound} quotes round ${merge.firstRound} exactly`);
   }
-  return { ...makeReport(delivered, delivered === first ? second : null), merge };
+  return { ...makeReport(delivered), merge };
 }
 
 async function checkBundle(bytes, options) {
@@ -315,12 +310,6 @@ class BundleChecker {
           'the scores computed from the sheets are not those of the verdict');
     }
     this.aggregate = result;
-    if (isCheckQuery(this.query)) this.withText = await roundWithText(this);
-    if (this.query.parent) {
-      // The support of an older roster can miss that the members have changed their result.
-      this.results = await SameResults.of(this.roster, this.input);
-      this.withFirstWinner = await roundWithParent(this, this.sheets);
-    }
     const place = isCheckQuery(this.query) ? 'is the members\' best' : 'wins';
     this.passed('aggregate', `recomputed bit for bit: ${what} ${place}`);
   }
