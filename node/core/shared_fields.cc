@@ -12,7 +12,6 @@
 namespace decentd {
 namespace {
 
-// tools/dashboard/proof/shared_fields.js has the same rule.
 constexpr size_t kMaxNamedFields = 5, kMaxComparedTextBytes = 64;
 // A value in more items of a list tells none apart. The limit keeps the matching linear.
 constexpr size_t kMaxHolders = 32;

@@ -24,7 +24,6 @@
 namespace decentd {
 namespace {
 
-// tools/dashboard/proof/confidence.js has the same sentences.
 std::string SentenceOf(const Confidence& confidence, size_t answers) {
   const std::string agree = Concat(confidence.agreeing, " of ", confidence.asked, " members agree");
   switch (confidence.basis) {

@@ -1,6 +1,6 @@
 // The answers that a proof's judges did not read because of their length
 // (node/core/long_answers.h). Each release has its own limit, so the entries of the sheets decide.
-// tools/dashboard/proof/too_long.js is its twin in the browser. Pure.
+// Pure.
 #pragma once
 
 #include <cstddef>

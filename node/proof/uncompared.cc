@@ -14,7 +14,6 @@ struct SheetsOnPair {
   int joining = 0, separating = 0;
 };
 
-// tools/dashboard/proof/confidence.js has the same rule.
 SheetsOnPair CountSheetsOnPair(const CheckedBundle& proof, size_t a, size_t b) {
   const std::vector<AggregateAnswer>& answers = proof.input->answers;
   const auto is_unread = [](const SheetEntry& one) { return one.partial && one.claim.empty(); };

@@ -64,7 +64,6 @@ bool IsWideCharacter(char32_t code) {
 }
 
 size_t LengthInAnyScript(std::string_view text) {
-  // Browsers lack the property of width, and tools/dashboard/proof/summary.js needs equal lengths.
   constexpr char32_t kFirstIdeograph = 0x2E80;
   size_t length = 0;
   while (!text.empty()) length += TakeCharacter(text) >= kFirstIdeograph ? 2 : 1;

@@ -1,5 +1,5 @@
-// The facts of a round, from its verified proof. The HTTP API, the terminal and MCP derive their
-// texts from this value. The browser has its twin in tools/dashboard/proof. Pure, thread-safe.
+// The facts of a round, from its verified proof. The HTTP API, the dashboard, the terminal and MCP
+// derive their texts from this value. Pure, thread-safe.
 #pragma once
 
 #include <algorithm>
