@@ -115,6 +115,9 @@ LevelCause CauseInRound(const ReportedConfidence& confidence, const CheckedBundl
   if (basis == Basis::kDisagreement && !UncomparedAnswers(won).empty()) {
     return {"agreement not measured"};
   }
+  if (basis == Basis::kGoodScores && won.aggregate->tie > 0) {
+    return CauseOfEssay(confidence, Concat("one of ", won.aggregate->tie, " tied answers"));
+  }
   const bool has_calls = !AnswerAt(won, winner).tool_calls.empty();
   return CauseOfBasis(confidence, has_calls ? "" : ClaimOfEnoughJudges(won, winner), answers);
 }
