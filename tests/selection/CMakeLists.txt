@@ -16,6 +16,8 @@ decentd_test(confidence_test SOURCES confidence_test.cc DEPS core)
 
 decentd_test(veto_test SOURCES veto_test.cc DEPS core)
 
+decentd_test(naming_test SOURCES comparison_test.cc recent_rounds_test.cc DEPS report)
+
 decentd_test(verdicts_test
   SOURCES older_rosters_test.cc shared_fields_test.cc verdicts_test.cc
   DEPS core)
