@@ -1,5 +1,5 @@
 if(DECENTD_BUILD_BENCH)
-  add_executable(decentd_select best_attack.cc leaders.cc main.cc safeguards.cc)
-  target_link_libraries(decentd_select PRIVATE evaluation json)
+  add_executable(decentd_select best_attack.cc leaders.cc main.cc naming.cc safeguards.cc)
+  target_link_libraries(decentd_select PRIVATE evaluation json report)
   add_dependencies(test_programs decentd_select)
 endif()

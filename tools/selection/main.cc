@@ -7,6 +7,8 @@
 //   safeguards  a round with "rule", and a "dead" or "unasked" member, or a "silent" judge -> its
 //            SafeguardPrice
 //   attack   a round with "skills": their number -> the Harm of each, see best_attack.h
+//   marks    {"members": their number, "rounds": [texts]} -> [marks], see naming.h
+//   named    a member's marks -> whether it is named after each round
 //   analyse  [rounds] -> the analysis, as in `decentctl evaluate --json`
 //   share    [values] -> an estimate
 //   compare  [[values], [values]] -> an estimate of the paired difference
@@ -34,6 +36,7 @@
 #include "tools/decentctl/tables/grading/analysis.h"
 #include "tools/selection/best_attack.h"
 #include "tools/selection/leaders.h"
+#include "tools/selection/naming.h"
 #include "tools/selection/safeguards.h"
 
 namespace decentd::evaluation {
@@ -200,6 +203,14 @@ Json HarmsOfRound(const Json& round) {
   return harms;
 }
 
+Json MarksOfRounds(const Json& request) {
+  const Roster roster = RosterOfPeers(request.at("members").get<uint8_t>());
+  Json marks = Json::array();
+  for (const Json& round : request.at("rounds"))
+    marks.push_back(MarksOfRound(roster, round.get<std::string>()));
+  return marks;
+}
+
 Json Grades(const Json& request) {
   std::vector<Answer> answers;
   for (const Json& text : request.at("texts")) answers.push_back({text, "", "", {}});
@@ -217,6 +228,8 @@ Json Reply(const std::string& command, const Json& request) {
   if (command == "level") return LevelOfRound(request);
   if (command == "safeguards") return SafeguardsOfRound(request);
   if (command == "attack") return HarmsOfRound(request);
+  if (command == "marks") return MarksOfRounds(request);
+  if (command == "named") return NamedAfterEachRound(request.get<std::string>());
   if (command == "share") return Share(request.get<Sample>());
   if (command == "compare")
     return Difference(request.at(0).get<Sample>(), request.at(1).get<Sample>());
@@ -238,8 +251,8 @@ Json Reply(const std::string& command, const Json& request) {
 
 int main(int argc, char** argv) {
   if (argc != 2) {
-    std::cerr << "usage: decentd_select grade|select|level|safeguards|attack|analyse|share|compare"
-                 " < REQUESTS\n";
+    std::cerr << "usage: decentd_select grade|select|level|safeguards|attack|marks|named|analyse|"
+                 "share|compare < REQUESTS\n";
     return 64;
   }
   std::ios::sync_with_stdio(false);
