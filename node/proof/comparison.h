@@ -6,8 +6,7 @@
 
 namespace decentd::members {
 
-// Invariant: the sets are disjoint, and `outvoted` is empty if `agreeing` is. The round does not
-// count for any other member.
+// Invariant: the sets are disjoint. The round does not count for any other member.
 struct Comparison {
   NodeSet agreeing{}, outvoted{};
 };

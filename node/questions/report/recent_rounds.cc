@@ -22,7 +22,7 @@ RecentRounds::Model& RecentRounds::ModelOf(const MemberTally& tally) {
     return one.name == tally.answer.model && one.family == tally.family;
   });
   if (known != models.end()) return *known;
-  if (models.size() > kMaxModels) {
+  if (models.size() == kMaxModels) {
     models.erase(std::ranges::min_element(models, {}, &Model::last_unix_ms));
   }
   models.push_back({std::string(tally.answer.model), std::string(tally.family)});
