@@ -207,7 +207,7 @@ REQUESTS = {
     ),
     "chat_result": Send(*chat("#files", assistant(None, tool_calls=[CALL]), RESULT, tools=TOOLS)),
     "chat_withheld": Send(
-        *chat("#tidy", tools=TOOLS, model="decent:bob"), given=calls("rm -r /", [BOB]), expect=502
+        *chat("#tidy", tools=TOOLS, model="decent:bob"), given=calls("rm -r /", [BOB]), expect=422
     ),
     "chat_unsure": Send(*chat("#unsure", min_confidence="high"), given=DIFFER, expect=422),
     "chat_two_choices": Send(*chat("#two", n=2), expect=400),
