@@ -92,7 +92,7 @@ class Confidence(ChatTest):
     def test_greetings_are_no_disagreement(self):
         for scene in "hello", "two hellos":
             turn = self.play(self.chat(), scene, "medium")
-            self.assertEqual("best of" in turn.inner_text(), scene == "hello")
+            self.assertEqual("3 tied" in turn.inner_text(), scene == "hello")
             self.assertEqual(turn.locator(".notice, .warn, .other-results").count(), 0)
             turn.locator(".verdict-line").click()
             turn.locator(".board tbody").nth(2).wait_for()

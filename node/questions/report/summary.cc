@@ -116,7 +116,7 @@ LevelCause CauseInRound(const ReportedConfidence& confidence, const CheckedBundl
     return {"agreement not measured"};
   }
   if (basis == Basis::kGoodScores && won.aggregate->tie > 0) {
-    return CauseOfEssay(confidence, Concat("one of ", won.aggregate->tie, " tied answers"));
+    return CauseOfEssay(confidence, Concat(won.aggregate->tie, " tied, chosen at random"));
   }
   const bool has_calls = !AnswerAt(won, winner).tool_calls.empty();
   return CauseOfBasis(confidence, has_calls ? "" : ClaimOfEnoughJudges(won, winner), answers);

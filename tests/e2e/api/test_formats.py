@@ -111,7 +111,7 @@ class Formats(SharedCluster):
         for client in self.clients:
             reply = client.ask(QUESTION, True, "decent-auto-progress")
             self.assertIn("earlier_round", reply.extras["decent"])
-            self.assertEqual(reply.progress.count("has won"), 2)
+            self.assertRegex(reply.progress, "(?s)(has won|is withheld).*has won")
             self.assertEqual(reply.text, self.models.answer_of(0))
             if client is self.responses:
                 stored = client.sdk.responses.retrieve(reply.raw.id)

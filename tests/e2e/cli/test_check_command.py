@@ -177,7 +177,7 @@ class Clinic(unittest.TestCase):
 
         rows = counted(lambda: self.home.json("members"))["data"]
         self.assertGreaterEqual(rows[0]["check_answers"] - rows[0]["check_won"], 2)
-        table = self.terminal("members").finish().text
+        table = self.terminal("members", "--details").finish().text
         self.assertRegex(table, rf"(?s)check won.*% of {rows[0]['check_answers']}\b")
 
     def test_a_person_confirms_the_model_of_a_word(self):
@@ -398,6 +398,7 @@ class Clinic(unittest.TestCase):
             server.until(lambda shown: "structuredContent" in shown.raw)
             reply = json.loads(server.shown.raw.splitlines()[-1])
         summary = reply["result"]["structuredContent"]
+        del report["check"]["markdown"]  # only an explanation has it
         self.assertEqual((summary["check"], summary["winner"]), (report["check"], None))
 
     def test_one_member_costs_one_call(self):

@@ -300,7 +300,7 @@ class OneText(WithBoth):
             with self.subTest(line=line, tied=tied):
                 self.models.play(scene)
                 text = " ".join(self.piped(*line.split())[1].split())
-                self.assertIn("best of", text)
+                self.assertEqual("best of" in text, line.startswith("judge") or not tied)
                 self.assertEqual(re.findall(r"(\d) tied.*random", text), [str(tied)] * (tied > 0))
 
     def test_an_essay_has_one_level(self):

@@ -60,7 +60,7 @@ class OnATerminal(unittest.TestCase):
     def test_good_answers_have_no_warning_and_no_disagreement(self):
         for scene, line in [
             ("agreed", 'high confidence · 3 of 3 agree on "1648"'),
-            ("hello", "medium confidence · best of 3, no objection"),
+            ("hello", "medium confidence · 3 tied, chosen at random, no objection"),
             ("two hellos", "medium confidence · 2 of 3"),
         ]:
             with self.subTest(scene):
