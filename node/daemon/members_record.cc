@@ -54,7 +54,8 @@ absl::Status AddTallies(const Store& store, Table& table, TallyClock::duration& 
         table.AddUncounted();
         continue;
       }
-      table.AddRound(round_cache::TimeAt(entry.position), round_cache::RoundAt(entry.position), *tally);
+      table.AddRound(round_cache::TimeAt(entry.position), round_cache::RoundAt(entry.position),
+                     *tally);
     }
     if (page->last) return NoteDeleted(store, table);
     from = page->next;
@@ -121,7 +122,8 @@ absl::Status StoreTallies(Store& store, Cursors& cursors, const std::stop_token&
   if (!keyspaces.ok()) return keyspaces.status();
   for (const std::string& prefix : *keyspaces) {
     Keyspace keyspace(store, prefix);
-    absl::Status status = StoreTalliesOfRoster(keyspace, cursors.positions[prefix], cursors.recent, stop);
+    absl::Status status =
+        StoreTalliesOfRoster(keyspace, cursors.positions[prefix], cursors.recent, stop);
     if (!status.ok()) return status;
   }
   return absl::OkStatus();

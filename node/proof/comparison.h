@@ -1,4 +1,5 @@
-// Which members of a round stand against a result that most others share (SPEC.md, section 8). Pure.
+// Which members of a round stand against a result that most others share (SPEC.md, section 8).
+// Pure.
 #pragma once
 
 #include "node/core/aggregate.h"

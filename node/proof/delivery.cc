@@ -131,12 +131,14 @@ Delivery DeliveryOfCheck(const CheckedBundle& bundle) {
 // The second pass signs no text, so only the first round has the answer.
 Delivery DeliveryOfKeptAnswer(const CheckedBundle& second, const DeliveryTerms& terms) {
   if (terms.earlier == nullptr) {
-    return {.ending = Delivery::Ending::kFirstAnswerStays,
-            .cause = Concat("the first answer stays; see round ", second.query.parent->round.Hex())};
+    return {
+        .ending = Delivery::Ending::kFirstAnswerStays,
+        .cause = Concat("the first answer stays; see round ", second.query.parent->round.Hex())};
   }
-  return DeliveryOf(*terms.earlier, {.required = terms.required,
-                                     .demand = terms.demand.value_or(Demand{DemandOf(second.query)}),
-                                     .later = &second});
+  return DeliveryOf(*terms.earlier,
+                    {.required = terms.required,
+                     .demand = terms.demand.value_or(Demand{DemandOf(second.query)}),
+                     .later = &second});
 }
 
 // Empty if the client accepts the winning text. An answer without a level has no agreement, so
@@ -177,7 +179,8 @@ Delivery DeliveryOf(const CheckedBundle& bundle, const DeliveryTerms& terms) {
     delivery.cause = WhyCallsFail(bundle, *delivery.assurance);
     delivery.reply.tool_calls.clear();
   }
-  if (delivery.assurance || !bundle.query.candidates.empty() || bundle.query.review) return delivery;
+  if (delivery.assurance || !bundle.query.candidates.empty() || bundle.query.review)
+    return delivery;
   const Demand demand = terms.demand.value_or(Demand{DemandOf(bundle.query)});
   std::string cause = WhyRefused(bundle, demand, terms);
   if (cause.empty()) return delivery;
@@ -188,8 +191,8 @@ Delivery DeliveryOf(const CheckedBundle& bundle, const DeliveryTerms& terms) {
 }
 
 const char* EndingName(Delivery::Ending ending) {
-  constexpr std::array kNames{"complete", "tool_calls",    "token_limit", "filtered",
-                              "refusal",  "withheld",      "too_long",    "picture_unseen",
+  constexpr std::array kNames{"complete", "tool_calls",     "token_limit",       "filtered",
+                              "refusal",  "withheld",       "too_long",          "picture_unseen",
                               "failed",   "low_confidence", "first_answer_stays"};
   return kNames[static_cast<size_t>(ending)];
 }

@@ -16,8 +16,8 @@ namespace decentd {
 // A member's own words have passed no judge, so they stand only in the report.
 inline constexpr char kRefusalText[] = "The council's models declined to answer this request.";
 
-// What a round gives to one client. Invariant: `cause` is set exactly if the ending is an error, and
-// `reply` then has nothing that the council has refused.
+// What a round gives to one client. Invariant: `cause` is set exactly if the ending is an error,
+// and `reply` then has nothing that the council has refused.
 struct Delivery {
   enum class Ending : uint8_t {
     kComplete,
@@ -30,7 +30,7 @@ struct Delivery {
     kTooLong,
     kPictureUnseen,
     kFailed,
-    kLowConfidence,  // the answer has a veto, or is below the client's minimum
+    kLowConfidence,     // the answer has a veto, or is below the client's minimum
     kFirstAnswerStays,  // a second pass without an answer, whose first round is not at hand
   };
 
@@ -46,8 +46,9 @@ struct Delivery {
   const Answer& shown() const { return refused ? *refused : reply; }
 };
 
-// The winners that a client accepts. Without a minimum, these are all that have no veto. The minimum
-// `rejected` accepts each winner. Calls, judgements, reviews and checks have their own rules.
+// The winners that a client accepts. Without a minimum, these are all that have no veto. The
+// minimum `rejected` accepts each winner. Calls, judgements, reviews and checks have their own
+// rules.
 struct Demand {
   std::optional<ConfidenceLevel> minimum{};
 };

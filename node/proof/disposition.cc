@@ -21,7 +21,8 @@ Disposition DispositionOf(const CheckedBundle& proof) {
   const Delivery delivery = DeliveryOf(proof, {.demand = Demand{}});
   if (delivery.cause.empty()) {
     const NodeSet asked = proof.roster.panel(Phase::kAnswer) | proof.roster.panel(Phase::kSheet);
-    return asked.Size() > 1 || delivery.assurance ? Disposition::kDelivered : Disposition::kNoAnswer;
+    return asked.Size() > 1 || delivery.assurance ? Disposition::kDelivered
+                                                  : Disposition::kNoAnswer;
   }
   if (query.policy == kAutoModelName && query.committee != 0) return Disposition::kNoAnswer;
   if (delivery.assurance) return Disposition::kToolCall;

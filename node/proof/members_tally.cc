@@ -265,7 +265,8 @@ std::optional<Tally> DecodeTally(std::string_view bytes) {
     member.family = in.String();
     if (!ReadTallyPart(in, member.answer) || !ReadTallyPart(in, member.sheet)) return std::nullopt;
   }
-  if (!in.AtEnd() || tally.ending > Tally::Ending::kUnreadable || tally.disposition > Disposition::kToolCall) {
+  if (!in.AtEnd() || tally.ending > Tally::Ending::kUnreadable ||
+      tally.disposition > Disposition::kToolCall) {
     return std::nullopt;
   }
   return tally;

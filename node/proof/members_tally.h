@@ -46,9 +46,9 @@ enum Count : uint8_t {
   kCheckWon,      // it has the result that ranks first among the members' answers
   kCheckAlone,    // it states a result, and all other members' answers have different ones
   // Of its answer in a first pass:
-  kCompared,    // it agrees or is outvoted (comparison.h)
+  kCompared,  // it agrees or is outvoted (comparison.h)
   kOutvoted,
-  kScored,      // it is one of kAnswers, and other judges have read it
+  kScored,       // it is one of kAnswers, and other judges have read it
   kCentiPoints,  // the mean of their scores
   kCounts,
 };

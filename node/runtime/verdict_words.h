@@ -10,8 +10,8 @@
 
 namespace decentd {
 
-// Example: "; winner alice; withheld (objection); verdict 3f9a1c07d2e45b68". The digest begins as in
-// the round's leaf of the history, and is equal at all honest nodes. The winner appears only if
+// Example: "; winner alice; withheld (objection); verdict 3f9a1c07d2e45b68". The digest begins as
+// in the round's leaf of the history, and is equal at all honest nodes. The winner appears only if
 // `answers` has it.
 inline std::string VerdictForLog(const Roster& roster, const Verdict& verdict,
                                  const SlotSet& answers, Disposition disposition) {

@@ -321,9 +321,10 @@ class MembersSums : public ::testing::Test {
       out.counts[kCostMicroUsd] = model.empty() ? 0 : micro_usd;
       return out;
     };
-    table_.AddRound(unix_ms, {}, {Tally::Ending::kDecided,
-                              {{"node-0", part(answers, cost), part(judges, cost)},
-                               {"node-1", part("steady", 1), part("steady", 1)}}});
+    table_.AddRound(unix_ms, {},
+                    {Tally::Ending::kDecided,
+                     {{"node-0", part(answers, cost), part(judges, cost)},
+                      {"node-1", part("steady", 1), part("steady", 1)}}});
   }
   Json Reply() const { return table_.ToJson(CouncilOf(4).roster()); }
   // "model rounds missing current" of each row.

@@ -77,12 +77,13 @@ class MembersPage(BrowserTest):
         nodes["node"]["recent"] = {"answers": 20, "withheld": 11, "mostly_withheld": True}
         page.route("**/v1/members", lambda route: route.fulfill(json=members))
         page.route("**/v1/nodes", lambda route: route.fulfill(json=nodes))
-        for name, withheld in ("Members", "[data-withheld='2']"), ("Nodes", "[data-problem=withheld]"):
+        marks = {"Members": "[data-withheld='2']", "Nodes": "[data-problem=withheld]"}
+        for name, withheld in marks.items():
             page.get_by_role("link", name=name, exact=True).click()
             page.locator(withheld).wait_for()
             line = page.locator("[data-named='dave']")
             self.assertRegex(line.inner_text(), "(?s)fake-3.*16.*20")
-            self.assertEqual(line.get_by_role("link").get_attribute("href"), "#/rounds/" + "ab" * 32)
+            self.assertEqual(line.locator("a").get_attribute("href"), "#/rounds/" + "ab" * 32)
             page.screenshot(path=PagesTest.screenshots() / f"named-{name}.png", full_page=True)
 
     def test_a_phone_has_one_row_of_navigation(self):

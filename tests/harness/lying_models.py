@@ -3,7 +3,7 @@
 import re
 
 from fake_model import NOTES, FakeModel, shown_answers
-from http_cluster import HttpClient
+from front_ends import new_question
 from tallies import record
 
 
@@ -37,7 +37,7 @@ class Lying(FakeModel):
 def ask(cluster, rounds):
     """Returns the first node's reply to GET /v1/members after so many further rounds."""
     for _ in range(rounds):
-        reply = HttpClient(cluster.nodes[0]).chat(f"When? {len(cluster.rounds(cluster.nodes[0]))}")[2]
+        reply = cluster.chat(new_question())[2]
         cluster.wait_decided((reply.get("error") or reply)["decent"]["round_id"])
     return record(cluster.nodes[0])
 

@@ -4,10 +4,10 @@
 #include <linux/netlink.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
-#include <sstream>
-#include <string>
 #include <sys/socket.h>
 #include <unistd.h>
+#include <sstream>
+#include <string>
 
 #include <array>
 #include <cstdint>

@@ -52,7 +52,8 @@ absl::Status OwnNodes::CheckNames(const Roster& roster, const Choice& choice) co
     if (own.empty()) continue;
     const RosterNode& named = roster.node(roster.FindName(LowerCase(Trim(wanted.name))).value());
     if (Has(named.key)) continue;
-    return InvalidArgument("'", named.name, "' is the name of another operator's node, but also fits ",
+    return InvalidArgument("'", named.name,
+                           "' is the name of another operator's node, but also fits ",
                            "the model of your node ", own, ", so no model was asked; write '", own,
                            "' for your model, or choose that node by its model");
   }

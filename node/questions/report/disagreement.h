@@ -20,7 +20,7 @@ struct HeldResult {
 
   std::vector<std::string> members{};  // best answer first
   const Answer* answer = nullptr;      // of the first member; the proof owns it
-  std::string claim{};  // empty for calls, for essays, and if too few judges name the same one
+  std::string claim{};       // empty for calls, for essays, and if too few judges name the same one
   bool is_own_text = false;  // `claim` is the short answer itself, and not the judges' words
   Loss loss = Loss::kNone;
   std::optional<int64_t> score{};        // of `answer`, in micro-points

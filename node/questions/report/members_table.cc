@@ -22,7 +22,9 @@ constexpr std::pair<const char*, const char*> kDefinitions[] = {
     {"changed", "The result or its delivery would differ without this member."},
     {"check_won", "In a check, its own answer had the result that the judges ranked first."},
     {"check_alone", "In a check, no other member was found to have its result."},
-    {"time", "The mean time of its model for one answer, without its node's queue, as the member reports it."},
+    {"time",
+     "The mean time of its model for one answer, without its node's queue, as the member reports "
+     "it."},
     {"cost", "The estimate that the member reports for its answers and scores."},
 };
 constexpr char kCaution[] =
@@ -228,7 +230,8 @@ Json Table::ToJson(const Roster& present) const {
   for (const auto& [disposition, rounds] : dispositions_) answers += rounds;
   json["answers"] = answers;
   for (const Disposition disposition : kWithheldDispositions) {
-    json["withheld"][CauseOfWithholding(disposition)] = dispositions_.contains(disposition) ? dispositions_.at(disposition) : 0;
+    json["withheld"][CauseOfWithholding(disposition)] =
+        dispositions_.contains(disposition) ? dispositions_.at(disposition) : 0;
   }
   json["named"] = NamedJson(present);
   json["complete"] = uncounted_ == 0;

@@ -23,9 +23,9 @@ inline constexpr int kMinWithheldToWarn = 5;
 // Of one member. It can claim a new model in each round, so older ones are forgotten or summed up.
 inline constexpr size_t kMaxModels = 8;
 
-// The last compared rounds of each member's models, and the council's last answers. The rounds of two
-// rosters and a node's local rounds are stored apart. Up to kMaxModels, the result therefore depends
-// neither on the order of the calls of Add nor on their repetition.
+// The last compared rounds of each member's models, and the council's last answers. The rounds of
+// two rosters and a node's local rounds are stored apart. Up to kMaxModels, the result therefore
+// depends neither on the order of the calls of Add nor on their repetition.
 class RecentRounds {
  public:
   void Add(int64_t finished_unix_ms, const RoundId& round, const Tally& tally);

@@ -56,7 +56,7 @@ class Naming(unittest.TestCase):
             self.assertEqual(text.count("outvoted in"), 1)
             self.assertRegex(text, "14 of (the last )?14 answers were withheld")
 
-    @unittest.skipIf(PROGRAM is None, "prometheus is missing; run tests/monitoring/install_promtool")
+    @unittest.skipIf(PROGRAM is None, "no prometheus; run tests/monitoring/install_promtool")
     def test_each_surface_names_a_persuasive_lie_until_its_model_is_replaced(self):
         models = Lying([2], persuades=True)
         cluster = self.enterContext(running(models, faulty_scenes.THREE))
@@ -112,7 +112,8 @@ class Naming(unittest.TestCase):
             self.assertLessEqual(len(text.splitlines()), 12)
 
     def test_the_time_of_a_model_excludes_the_queue_of_its_node(self):
-        with FakeModel(seconds=0.3) as models, HttpCluster(models, **faulty_scenes.THREE) as cluster:
+        models = self.enterContext(FakeModel(seconds=0.3))
+        with HttpCluster(models, **faulty_scenes.THREE) as cluster:
             cluster.let_clients_ask()
             for node in cluster.nodes:
                 config = node.directory / "node.yaml"

@@ -110,7 +110,8 @@ class Names(unittest.TestCase):
                 self.assertIn("your node alice", decentctl(*command, *at, expect=USAGE).stderr)
         limited = access(cluster.nodes[0], "add", "dana", "--members", "carol", expect=None)
         self.assertIn("your node alice", limited.stderr)
-        self.assertTrue(call_mcp(cluster, "ask_council", question=SECRET, members=["carol"])["isError"])
+        result = call_mcp(cluster, "ask_council", question=SECRET, members=["carol"])
+        self.assertTrue(result["isError"])
         for choice in {"model": "decent:carol"}, {"members": ["carol"]}:
             status, _, reply = cluster.chat(SECRET, **choice)
             self.assertEqual((status, reply["error"]["code"]), (400, "invalid_members"))

@@ -29,7 +29,8 @@ absl::Status CheckNamesAtNodes(const OnlineOptions& options, const Roster& roste
   for (const auto& client : setup->clients) {
     const absl::StatusOr<NodeStatus> status = client->GetStatus();
     if (!status.ok()) {
-      return InvalidArgument("'", Trim(ambiguous->name), "' is a member's name, but also fits a model ",
+      return InvalidArgument("'", Trim(ambiguous->name),
+                             "' is a member's name, but also fits a model ",
                              "that can be yours, and ", client->url(), " does not reply");
     }
     const std::optional<NodeIndex> self = roster.FindName(status->name);
