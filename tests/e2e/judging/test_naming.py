@@ -109,7 +109,7 @@ class Naming(unittest.TestCase):
             self.assertEqual(counts, [[0, 0, 0], [0, 0, 0], [1, 0, 0]])
             text = decentctl("members", *cluster.at()).stdout
             self.assertRegex(text, r"(?m)^fake-0 \(alice\) +16\.5 +100% +- +0% ")
-            self.assertLessEqual(len(text.splitlines()), 12)
+            self.assertLessEqual(len(text.splitlines()), 14)
 
     def test_the_time_of_a_model_excludes_the_queue_of_its_node(self):
         models = self.enterContext(FakeModel(seconds=0.3))

@@ -32,6 +32,11 @@ constexpr Rate kRates[] = {{"won", "won", "answers"},
                            {"missing", "missing", "rounds"}};
 constexpr char kTitleOfMember[] = "model (member)", kTitleOfChanged[] = "decided the result";
 
+constexpr char kShortLegend[] =
+    "The other judges give the score, from 0 to 20, and a persuasive lie can have the highest. "
+    "Best: its result won, as all equal ones do. Outvoted: most members shared another result. "
+    "For all columns, add --details.";
+
 uint64_t Number(const Json& json, const char* name) { return CountAt(json, {name}).value_or(0); }
 
 std::string Paragraph(size_t width, const std::string& text, const std::string& label = "") {
@@ -249,8 +254,8 @@ std::string MembersText(const nlohmann::ordered_json& reply, bool details, const
   const std::string findings = members_view::Findings(reply, width, invocation);
   if (rows.empty()) return text + findings + total;
   if (!details) {
-    return Concat(text, "\n", members_view::ShortTable(rows, screen.width), findings, total,
-                  "More columns, and their meaning: add --details\n");
+    return Concat(text, "\n", members_view::ShortTable(rows, screen.width), findings, "\n",
+                  Paragraph(width, members_view::kShortLegend), total);
   }
   Append(text, "\n", members_view::Tables(rows, screen), findings, "\n");
   const auto define = [&](const char* title, const char* field) {
