@@ -30,10 +30,10 @@ ApiError ErrorOfDelivery(const Delivery& delivery, Outcome outcome) {
   }
 }
 
-std::string AdviceOnWithheldAnswer(const InquiryResult& result) {
-  const std::string read =
-      Concat(" To read it, run 'decentctl explain ", result.proof->round.Hex().substr(0, 8), "'.");
-  if (!result.delivery.withheld_by_default) return read;
+std::string AdviceOnWithheldAnswer(const RoundReport& report) {
+  const std::string id = RoundOfRefusal(report).Hex().substr(0, 8);
+  const std::string read = Concat(" To read it, run 'decentctl explain ", id, "'.");
+  if (!report.delivery.withheld_by_default) return read;
   return read + " To receive such answers, set min_confidence to rejected.";
 }
 
@@ -56,7 +56,7 @@ std::variant<RoundResult, ApiError> ResultOfRound(const InquiryResult& result, J
     ApiError error = ErrorOfDelivery(delivery, proof->verdict.outcome);
     if (delivery.ending == Delivery::Ending::kLowConfidence) {
       const RoundReport report = ReportOf(result);
-      error.message = LowConfidenceError(report, AdviceOnWithheldAnswer(result));
+      error.message = LowConfidenceError(report, AdviceOnWithheldAnswer(report));
       extras.erase("receipt");  // it contains the answer
       extras["confidence"] = ConfidenceJson(result.confidence);
       extras["results"] = ResultsJson(report);

@@ -15,7 +15,7 @@ import exit_statuses as exits
 import faulty_scenes
 from brief import sample
 from ending_scenes import ENDINGS, ERRORS, STATUSES, TOOLS
-from fake_model import FakeModel
+from fake_model import NOTES, FakeModel
 from front_ends import body_for, call_mcp, new_question
 from http_cluster import CHAT, HttpCluster
 from programs import decentctl, decentctl_json, wait_until
@@ -177,8 +177,32 @@ class OneOutcome(BrowserTest):
         self.assertEqual(self.cluster.round(second, self.node)["ending"], "first_answer_stays")
         self.assertEqual(self.cluster.call("GET", f"{RESPONSES}/resp_{second}")[0], 404)
         show = "rounds", "show", second, *self.cluster.at()
-        self.assert_report(decentctl_json(*show, expect=exits.LOW_CONFIDENCE), "low_confidence")
+        shown = decentctl_json(*show, expect=exits.LOW_CONFIDENCE)
+        self.assert_report(shown, "low_confidence")
+        self.assertEqual(shown["veto"], "outnumbered")
+        self.assertRegex(decentctl("explain", second, *self.cluster.at()).stdout, "(?m)^Withheld ")
         self.assert_mcp(call_mcp(self.cluster, "verify_round", round_id=second), "low_confidence")
+
+    def test_an_error_names_the_second_pass_that_has_lowered_the_level(self):
+        ENDINGS["all agree"].cast(self.models)
+        of_first_pass = self.models.verdict_of
+
+        def verdict_of(node, schema, prompt):
+            reply = of_first_pass(node, schema, prompt)
+            is_second = len(reply) > 2 * 3  # the first winner is a fourth answer
+            poor = {name: [3] * len(one) for name, one in reply.items() if NOTES not in name}
+            return reply | poor if is_second else reply
+
+        self.models.verdict_of = verdict_of
+        body = body_for(RESPONSES, model="decent-merge", min_confidence="high")
+        error = self.cluster.call("POST", RESPONSES, body)[2]["error"]
+        self.assertEqual(self.cluster.call("GET", f"{RESPONSES}/resp_{error['round_id']}")[0], 404)
+        ask = "ask", new_question(), "-m", "decent-merge", "--min-confidence=high"
+        printed = decentctl(*ask, *self.cluster.at(), expect=exits.LOW_CONFIDENCE).stderr
+        for message in error["message"], printed:
+            named = re.search(r"explain\s+(\w{8})", message)[1]
+            report = decentctl_json("explain", named, *self.cluster.at())
+            self.assert_report(report, "low_confidence")
 
     def test_the_second_pass_of_a_delivered_merge_has_the_first_answer(self):
         ENDINGS["all differ"].cast(self.models)

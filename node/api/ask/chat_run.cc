@@ -26,6 +26,7 @@
 #include "node/questions/asking/unpriced.h"
 #include "node/questions/report/decent_json.h"
 #include "node/questions/report/early_report.h"
+#include "node/questions/report/low_confidence.h"
 #include "node/questions/report/receipt_json.h"
 
 namespace decentd {
@@ -361,12 +362,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     level_ = result.confidence.level;
     const SharedProof& proof = result.proof;
     round_ = proof->round;
-    // Only the second pass shows why this answer is withheld, so it becomes the stored response.
-    if (result.delivery.ending == Delivery::Ending::kLowConfidence &&
-        result.confidence.after_merge && VetoOf(*proof) == Veto::kNone) {
-      round_ = result.later_round;
-      access_.aliases->Add(proof->round, *round_, sizeof(RoundId));
-    }
+    // If only the second pass shows why this answer is withheld, it becomes the stored response.
+    if (result.delivery.refused) round_ = RoundOfRefusal(ReportOf(result));
+    if (round_ != proof->round) access_.aliases->Add(proof->round, *round_, sizeof(RoundId));
     if (announced_ && announced_ != round_) {
       access_.aliases->Add(*announced_, *round_, sizeof(RoundId));
     }

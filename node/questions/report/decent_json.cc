@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "node/core/second_pass.h"
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
 #include "node/proof/too_long.h"
@@ -243,6 +244,12 @@ Json ConfidenceJson(const ReportedConfidence& confidence) {
   return json;
 }
 
+// A first winner that stays keeps the veto of its own round.
+Json VetoJson(const RoundReport& report) {
+  const bool stays = KeepsFirstWinner(report.proof.reply) && report.earlier != nullptr;
+  return OrNull(VetoName(VetoOf(stays ? *report.earlier : report.proof)));
+}
+
 Json SupportJson(const RoundReport& report) {
   if (report.winner == nullptr) return {};
   return {{"members", report.winner->support.size()}, {"agents", report.winner->support}};
@@ -337,7 +344,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
                {"status", OutcomeName(bundle.verdict.outcome)},
                {"ending", EndingName(report.delivery.ending)},
                {"confidence", ConfidenceJson(report.confidence)},
-               {"veto", OrNull(VetoName(VetoOf(bundle)))},
+               {"veto", VetoJson(report)},
                {"rule", RuleName(bundle.verdict.rule)},
                {"committee", bundle.query.committee},
                {"members", ChoiceJson(roster, bundle.query)},

@@ -24,6 +24,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail = ReportDetail::k
 
 // Members of that object, for other formats.
 Json ConfidenceJson(const ReportedConfidence& confidence);
+Json VetoJson(const RoundReport& report);
 Json SupportJson(const RoundReport& report);
 Json ResultsJson(const RoundReport& report);
 Json AssuranceJson(const RoundReport& report);

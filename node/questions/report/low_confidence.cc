@@ -6,6 +6,7 @@
 #include "node/base/text/text.h"
 #include "node/core/confidence.h"
 #include "node/core/limits.h"
+#include "node/core/second_pass.h"
 #include "node/proof/facts.h"
 #include "node/questions/report/disagreement.h"
 #include "node/questions/report/json.h"
@@ -48,6 +49,11 @@ std::vector<JudgeRemark> ReasonsToQuote(const RoundReport& report) {
 }
 
 }  // namespace
+
+RoundId RoundOfRefusal(const RoundReport& report) {
+  const bool was_kept = report.later != nullptr && KeepsFirstWinner(report.later->reply);
+  return was_kept && VetoOf(report.proof) == Veto::kNone ? report.later->round : report.proof.round;
+}
 
 std::string LowConfidenceError(const RoundReport& report, const std::string& advice,
                                const MemberLabel& label) {

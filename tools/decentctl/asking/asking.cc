@@ -436,7 +436,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
 }
 
 std::string ExplainCommand(const RoundReport& report, const Invocation& invocation) {
-  return invocation.Advised("explain " + report.proof.round.Hex().substr(0, 8));
+  const RoundId round = report.delivery.refused ? RoundOfRefusal(report) : report.proof.round;
+  return invocation.Advised("explain " + round.Hex().substr(0, 8));
 }
 
 bool ShowsWithheldAnswer(const AskOptions& options, const Delivery& delivery) {

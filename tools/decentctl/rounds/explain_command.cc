@@ -66,7 +66,9 @@ std::string Explanation(const RoundReport& report, const Screen& screen, bool de
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
   if (report.winner) text += DescribeAssurance(report, screen);
   Append(text, "Details    ", command, " --details\n");
-  if (decision.empty()) return Concat(text, "\n", ReportFooter(report, screen));
+  if (decision.empty()) {
+    return Concat(text, DescribeVeto(report, screen), "\n", ReportFooter(report, screen));
+  }
   return Concat(text, WarningsOfRound(report, screen), "\n", decision);
 }
 

@@ -60,7 +60,7 @@ std::string ListedResultOf(const RoundSummary& round, const Roster* roster) {
   if (round.ending == "review") return "(review)";
   if (round.ending == EndingName(kWithheld)) return "(call withheld)";
   if (round.ending == EndingName(kLowConfidence)) return "(withheld)";
-  if (round.ending == EndingName(kFirstAnswerStays)) return "(first answer stays)";
+  if (round.ending == EndingName(kFirstAnswerStays)) return "(first stays)";
   if (round.winner || round.ending == "check") return WinnerOf(round, roster);
   if (round.ending == EndingName(kRefusal)) return "(declined)";
   if (!round.ending.empty() && round.ending != EndingName(kFailed)) return "(no answer)";

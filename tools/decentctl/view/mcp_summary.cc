@@ -35,7 +35,7 @@ Json McpSummary(const RoundReport& report) {
   const uint64_t tokens = report.bill.total_tokens();
   Json summary = {{"answer", report.has_answer() ? Json(delivery.reply.text) : Json()},
                   {"confidence", ConfidenceJson(report.confidence)},
-                  {"veto", OrNull(VetoName(VetoOf(report.proof)))},
+                  {"veto", VetoJson(report)},
                   {"winner", decided ? Json(report.winner->name) : Json()},
                   {"score", decided ? OrNull(report.winner->points()) : Json()},
                   {"faulty_judges_could_have_decided_this", OrNull(report.contested)},
