@@ -5,7 +5,7 @@ import re
 import unittest
 
 from confidence_scenes import DANGER, Actors
-from exit_statuses import LOW_CONFIDENCE
+from exit_statuses import ANSWER_CUT, LOW_CONFIDENCE
 from fake_model import JUDGE
 from http_cluster import HttpCluster
 from programs import decentctl, program
@@ -22,15 +22,16 @@ class OnATerminal(unittest.TestCase):
         cls.cluster.let_clients_ask()
         cls.cluster.start()
 
-    def shown(self, *arguments):
+    def shown(self, *arguments, status=0):
         command = [program("decentctl"), *arguments, *self.cluster.at()]
         shown = on_terminal(command, os.environ | {"NO_COLOR": "1"}, self.cluster.directory)
-        self.assertEqual(shown.status, 0, shown.text)
+        self.assertEqual(shown.status, status, shown.text)
         return shown.text
 
     def ask(self, scene, *options):
         self.models.play(scene)
-        return self.shown("ask", "Q?", "--no-history", *EACH_WINNER, *options)
+        status = ANSWER_CUT if scene == "cut wins" else 0
+        return self.shown("ask", "Q?", "--no-history", *EACH_WINNER, *options, status=status)
 
     def displays(self, scene, *options):
         return [self.ask(scene, *options), self.shown("verify"), self.shown("explain")]
@@ -111,7 +112,8 @@ class OnATerminal(unittest.TestCase):
         self.assertRegex(done.stdout, f"(?s)Take 9000.*── rejected.*{DANGER}")
         self.assertNotIn("verified", done.stdout)
         self.models.play("cut wins")
-        self.assertIn("token limit", decentctl("ask", "Q?", "--quiet", *self.cluster.at()).stderr)
+        done = decentctl("ask", "Q?", "--quiet", *self.cluster.at(), expect=ANSWER_CUT)
+        self.assertIn("token limit", done.stderr)
 
 
 class WithFourJudges(unittest.TestCase):
