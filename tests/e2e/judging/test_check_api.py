@@ -108,6 +108,7 @@ class Checks(Council):
 
         proof = self.cluster.export(report["round_id"])
         verified = decentctl_json("verify", proof, "--roster", self.cluster.roster)
+        del verified["check"]["markdown"]  # for the pages
         self.assertEqual(verified["check"], report["check"])
 
     def test_a_later_check_leaves_out_the_findings(self):

@@ -49,6 +49,7 @@ class Talk:
     is_answered: bool = False
     is_check: bool = False
     is_review: bool = False
+    is_response: bool = True  # a second pass that keeps the first answer stores none
     checkers: frozenset = frozenset()  # of a check: they may check the same texts again
     is_plain: bool = True  # one round of the default policy, without further options
     epoch: int = 0  # differs after a change of the council

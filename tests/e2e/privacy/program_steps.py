@@ -136,6 +136,12 @@ class Http(Request):
             if outcome.succeeded and outcome.text.startswith("{"):
                 self.story.summaries.append((talk, json.loads(outcome.text)["output"]))
 
+    def earlier_response(self):
+        talk = self.earlier_talk()
+        if not talk.is_response:
+            self.refusals.add(Refusal.NO_CONVERSATION)
+        return talk
+
     def add_stored_text(self):
         """Returns the conversation that the request now has."""
         story, items = self.story, self.body["input"]
@@ -143,7 +149,7 @@ class Http(Request):
             talk, summary = self.lot.choice(story.summaries)
             items += summary
             return talk
-        talk = self.earlier_talk()
+        talk = self.earlier_response()
         status, stored = self.stage.send(f"{RESPONSES}/resp_{talk.round_id}")
         output = json.loads(stored).get("output") if status == 200 else None
         if "previous_response_id" not in self.body and (not output or self.lot.random() < 0.25):
@@ -173,7 +179,7 @@ class Http(Request):
     def check(self):
         if not self.story.talks:
             return self.respond()
-        talk = self.earlier_talk()
+        talk = self.earlier_response()
         self.body = {"model": "decent-check", "input": "Check it."}
         self.body["previous_response_id"] = f"resp_{talk.round_id}"
         self.add_choice(self.stage.routes[RESPONSES])

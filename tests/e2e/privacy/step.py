@@ -214,6 +214,7 @@ class Step:
             self.heard & may,
             newest["id"],
             is_answered=newest["status"] == "decided",
+            is_response=newest["ending"] != "first_answer_stays",
             is_plain=self.is_plain,
             epoch=self.story.epoch,
         )

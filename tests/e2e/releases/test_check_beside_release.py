@@ -26,6 +26,7 @@ class MixedCouncil(unittest.TestCase):
                 cluster.wait_decided(report["round_id"])
                 proof = cluster.export(report["round_id"], dave)
                 verified = decentctl_json("verify", proof, "--roster", cluster.roster)
+                del verified["check"]["markdown"]  # for the pages
                 self.assertEqual(verified["check"], report["check"])
             self.assertFalse(models.was_read(GIVEN))
 
