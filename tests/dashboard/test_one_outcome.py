@@ -7,6 +7,7 @@ import json
 import re
 import unittest
 from types import SimpleNamespace
+from unittest import mock
 
 from browser import BrowserTest
 
@@ -15,7 +16,7 @@ import exit_statuses as exits
 import faulty_scenes
 from brief import sample
 from ending_scenes import ENDINGS, ERRORS, STATUSES, TOOLS
-from fake_model import NOTES, FakeModel
+from fake_model import ANSWER, NOTES, FakeModel
 from front_ends import body_for, call_mcp, new_question
 from http_cluster import CHAT, HttpCluster
 from programs import decentctl, decentctl_json, wait_until
@@ -189,11 +190,15 @@ class OneOutcome(BrowserTest):
 
         def verdict_of(node, schema, prompt):
             reply = of_first_pass(node, schema, prompt)
-            is_second = len(reply) > 2 * 3  # the first winner is a fourth answer
             poor = {name: [3] * len(one) for name, one in reply.items() if NOTES not in name}
-            return reply | poor if is_second else reply
+            return reply | poor if "Again" in prompt else reply
 
-        self.models.verdict_of = verdict_of
+        def observe(node, kind, request, body):
+            if kind == ANSWER:
+                again = "Again, " * (len(request["messages"]) > 1)
+                self.models.answer_with(node, f"{'ABC'[node]}: {again}1648.")
+
+        self.enterContext(mock.patch.multiple(self.models, verdict_of=verdict_of, observe=observe))
         body = body_for(RESPONSES, model="decent-merge", min_confidence="high")
         error = self.cluster.call("POST", RESPONSES, body)[2]["error"]
         self.assertEqual(self.cluster.call("GET", f"{RESPONSES}/resp_{error['round_id']}")[0], 404)
