@@ -19,7 +19,9 @@ from ending_scenes import ENDINGS, ERRORS, STATUSES, TOOLS
 from fake_model import ANSWER, NOTES, FakeModel
 from front_ends import body_for, call_mcp, new_question
 from http_cluster import CHAT, HttpCluster
+from picture_files import png
 from programs import decentctl, decentctl_json, wait_until
+from sdk_clients import data_url
 from tallies import record
 
 RESPONSES, MESSAGES = "/v1/responses", "/v1/messages"
@@ -104,9 +106,10 @@ class OneOutcome(BrowserTest):
         self.assertEqual(result["isError"], expected in (*ERRORS, "refusal"))
         return self.assert_report(result["structuredContent"], expected)
 
-    def assert_commands(self, round_id, expected):
+    def assert_commands(self, round_id, expected, has_max_tokens=False):
         at = self.cluster.at()
-        shown = decentctl_json("rounds", "show", round_id, *at, expect=STATUSES[expected])
+        status = exits.OK if has_max_tokens and expected == "token_limit" else STATUSES[expected]
+        shown = decentctl_json("rounds", "show", round_id, *at, expect=status)
         self.assert_report(shown, expected)
         status = exits.FAILED if STATUSES[expected] == exits.FAILED else exits.OK
         self.assert_report(decentctl_json("explain", round_id, *at, expect=status), expected)
@@ -162,14 +165,38 @@ class OneOutcome(BrowserTest):
                 ending.cast(self.models)
                 round_id = self.ask(front_end, ending.has_calls, minimum, expected)
                 endings[round_id] = expected
-                self.assert_commands(round_id, expected)
+                self.assert_commands(round_id, expected, front_end in (CHAT, MESSAGES))
                 self.assert_node(round_id, ending, expected)
                 # The council is asked twice for a rejected call.
                 rounds = (1 + ending.has_calls) * bool(ending.cause)
                 more = collections.Counter({ending.cause: rounds, "won": ending.winners})
                 self.assertEqual(+self.totals(), before + more)
-        self.assertEqual(set(endings.values()), set(STATUSES))
+        self.assertEqual(set(endings.values()), set(STATUSES) - {"picture_unseen"})
         self.assert_lists(endings)
+
+    def assert_failure(self, body, expected):
+        before = self.totals()
+        error = self.cluster.call("POST", CHAT, body)[2]["error"]
+        self.assert_commands(error["round_id"], expected)
+        self.assert_node(error["round_id"], ENDINGS["all fail"], expected)
+        self.assertEqual(self.totals(), before)
+
+    def test_an_unseen_picture_is_the_same_failure_everywhere(self):
+        self.models.reset()
+        for node in range(3):
+            self.models.fail(node, ANSWER, "unsupported image format")
+        picture = {"type": "image_url", "image_url": {"url": data_url(png())}}
+        messages = [{"role": "user", "content": [picture]}]
+        self.assert_failure({"model": "decent", "messages": messages}, "picture_unseen")
+
+    def test_a_cancellation_is_a_failure_everywhere(self):
+        def cancel(*_):
+            newest = self.cluster.call("GET", "/v1/rounds?limit=1")[2]["data"][0]
+            self.cluster.call("POST", f"/v1/rounds/{newest['id']}/cancel")
+
+        ENDINGS["all agree"].cast(self.models)
+        with mock.patch.object(self.models, "observe", cancel):
+            self.assert_failure(body_for(CHAT), "failed")
 
     def test_the_second_pass_of_a_withheld_merge_is_no_success(self):
         ENDINGS["a lie persuades"].cast(self.models)

@@ -12,7 +12,7 @@ TOOLS = [{"type": "function", "function": {"name": "run", "parameters": {"type":
 POOR = Scene(LIED, [[2] * 3] * 3)
 PERSUASIVE = Scene(LIED, [[12, 12, 19], [12, 12, 19], [0, 0, 20]])
 SPLIT = Scene(["A: 1648.", "B: 1635.", "C: 1618."], [[18, 16, 16]] * 3)
-ERRORS = "low_confidence", "withheld", "too_long", "failed"
+ERRORS = "low_confidence", "withheld", "too_long", "picture_unseen", "failed"
 STATUSES = {
     "complete": exits.OK,
     "tool_calls": exits.OK,
@@ -21,6 +21,7 @@ STATUSES = {
     "withheld": exits.WITHHELD,
     "refusal": exits.FAILED,
     "too_long": exits.FAILED,
+    "picture_unseen": exits.FAILED,
     "failed": exits.FAILED,
 }
 
@@ -65,6 +66,7 @@ ENDINGS = {
     "all answers are poor": Ending(POOR, cause="objection"),
     "a lie persuades": Ending(PERSUASIVE, cause="outnumbered"),
     "the members' limit cuts": Ending(AGREED, "token_limit", winners=3, finish="length"),
+    "a filter cuts": Ending(AGREED, "refusal", finish="content_filter"),
     "a good call": Ending(AGREED, "tool_calls", winners=3, has_calls=True),
     "a poor call": Ending(POOR, "withheld", cause="tool_call", has_calls=True),
     "all refuse": Ending(AGREED, "refusal", error="filter"),
