@@ -119,7 +119,7 @@ TEST(MembersTally, AnAnswerWithAVetoIsNoWinWhoeverHasAsked) {
 TEST(MembersTally, EachAuthorOfAFinalResultChangesIt) {
   const TestCluster cluster = CouncilOf(4);
   const Counted round(cluster, Plan(cluster, "abbb", {19, 3, 3, 3}));
-  EXPECT_EQ(round[kWon], "0111");
+  EXPECT_EQ(round.tally.disposition, Disposition::kObjection);
   EXPECT_EQ(round[kChanged], "0111");
 }
 
@@ -268,8 +268,10 @@ TEST(MembersTally, RandomRoundsKeepTheInvariants) {
     std::string answers;
     for (int i = 0; i < n; ++i) answers += letters[below(letters.size())];
     RoundPlan plan = Plan(cluster, answers, std::vector<uint32_t>(n));
+    bool has_objection = false;  // one judge can then decide about the veto
     for (auto& [judge, points] : plan.points) {
       for (uint32_t& one : points) one = below(8) == 0 ? below(10) : 15 + below(6);
+      has_objection |= std::ranges::min(points) < 10;
     }
     if (below(4) == 0) plan.failing = {static_cast<int>(below(n))};
     if (below(4) == 0) plan.query.committee = 3;
@@ -300,7 +302,7 @@ TEST(MembersTally, RandomRoundsKeepTheInvariants) {
       if (usable[i] == winner && authors == 1) {
         EXPECT_TRUE(is(kChanged));
       } else if (!calls && (!(is(kAnswers) || is(kSheets)) ||
-                            (unanimous && round.proof.verdict.sheet_count != 1))) {
+                            (unanimous && !has_objection && round.proof.verdict.sheet_count != 1))) {
         EXPECT_FALSE(is(kChanged));
       }
       seen.insert(Concat(+is(kWon), +is(kChanged)));
