@@ -39,6 +39,7 @@ inline std::string RunOfTableRow(const Query& query) {
 }
 
 inline std::string NonceOfTableRow(std::optional<ConfidenceLevel> minimum) {
+  if (minimum == ConfidenceLevel::kRejected) return std::string(kTableRowMark) + '\xff';
   return std::string(kTableRowMark) + (minimum ? static_cast<char>(*minimum) : '\0');
 }
 
@@ -55,10 +56,12 @@ inline std::optional<ConfidenceLevel> MinConfidenceOf(const Query& query) {
 
 // The minimum of the client's Demand (node/proof/delivery.h).
 inline std::optional<ConfidenceLevel> DemandOf(const Query& query) {
+  constexpr ConfidenceLevel kAny = ConfidenceLevel::kRejected;
+  if (query.nonce.starts_with(NonceOfTableRow(kAny))) return kAny;
   for (const std::string_view mark : {kVetoMark, kInstructionsAndVetoMark, kTableRowMark}) {
     if (query.nonce.starts_with(mark)) return MinConfidenceOf(query);
   }
-  return MinConfidenceOf(query).value_or(ConfidenceLevel::kRejected);
+  return MinConfidenceOf(query).value_or(kAny);
 }
 
 // A check's proof does not show the members of the checked conversation, so its nonce states
@@ -75,7 +78,7 @@ inline std::string_view MarkOfCheckMembers(const Query& query) {
 
 // The marks above, without the rest of the nonce.
 inline std::string MarksToKeep(const Query& query) {
-  if (IsTableRow(query)) return NonceOfTableRow(MinConfidenceOf(query)) + RunOfTableRow(query);
+  if (IsTableRow(query)) return NonceOfTableRow(DemandOf(query)) + RunOfTableRow(query);
   return NonceWithMinimum(DemandOf(query)) + std::string(MarkOfCheckMembers(query));
 }
 

@@ -40,8 +40,7 @@ def cases():
     turns = itertools.count()
     for name, minimum in itertools.product(ENDINGS, MINIMUMS):
         ending = ENDINGS[name]
-        # A table has no tools, and its rounds do not state the minimum `rejected`.
-        has_batch = not (ending.has_calls or ending.error or ending.finish or minimum == "rejected")
+        has_batch = not (ending.has_calls or ending.error or ending.finish)  # a table has no tools
         usable = FRONT_ENDS[: len(FRONT_ENDS) - (not has_batch)]
         for front_end in sample(usable, brief=[usable[next(turns) * 7 % len(usable)]]):
             yield name, minimum, front_end

@@ -258,7 +258,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   }
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
     NewQuery row = task.query;
-    row.nonce = NonceOfTableRow(MinConfidenceOf(row)) + mark_;
+    row.nonce = NonceOfTableRow(DemandOf(row)) + mark_;
     query = asker.Sign(row);
     if (IsUnreachable(query.status())) {
       const FetchFailure silent{FetchFailure::Kind::kUnreachable, query.status()};
