@@ -134,7 +134,7 @@ class MergeTest(unittest.TestCase):
         self.assertEqual(self.verify(json.dumps(reply).encode())["answer"], text_in(reply))
         first, second = self.bundle(merge["first_round"]), self.bundle(merge["second_round"])
         self.assertEqual(self.verify(first + second)["answer"], text_in(reply))
-        self.assertEqual(self.verify(second, NOT_FOUND)["answer"], "")
+        self.assertIsNone(self.verify(second, NOT_FOUND)["answer"])
 
     def test_a_failed_second_pass_gives_the_first_winner(self):
         def break_the_judges(node, _):
