@@ -301,8 +301,9 @@ TEST(MembersTally, RandomRoundsKeepTheInvariants) {
       EXPECT_EQ(is(kAlone), is(kAnswers) && authors == 1 && !unanimous);
       if (usable[i] == winner && authors == 1) {
         EXPECT_TRUE(is(kChanged));
-      } else if (!calls && (!(is(kAnswers) || is(kSheets)) ||
-                            (unanimous && !has_objection && round.proof.verdict.sheet_count != 1))) {
+      } else if (!calls &&
+                 (!(is(kAnswers) || is(kSheets)) ||
+                  (unanimous && !has_objection && round.proof.verdict.sheet_count != 1))) {
         EXPECT_FALSE(is(kChanged));
       }
       seen.insert(Concat(+is(kWon), +is(kChanged)));
