@@ -16,7 +16,7 @@ namespace decentd {
 // A member's own words have passed no judge, so they stand only in the report.
 inline constexpr char kRefusalText[] = "The council's models declined to answer this request.";
 
-// What a round gives to one client. Invariant: `cause` is set exactly if the ending is an error,
+// A round's result for one client. Invariant: `cause` is set exactly if the ending is an error,
 // and `reply` then has nothing that the council has refused.
 struct Delivery {
   enum class Ending : uint8_t {
@@ -53,7 +53,7 @@ struct Demand {
   std::optional<ConfidenceLevel> minimum{};
 };
 
-// What a reader knows beyond the proof. By default, the round's own query decides.
+// A reader's facts beyond the proof. By default, the round's own query decides.
 struct DeliveryTerms {
   // The offer with the requirements for calls, which a query of an older roster cannot carry.
   const ToolOffer* required = nullptr;

@@ -1,4 +1,4 @@
-// What became of a round's winner, for the operator's log, metrics and tallies. Pure.
+// The fate of a round's winner, for the operator's log, metrics and tallies. Pure.
 #pragma once
 
 #include <array>

@@ -112,7 +112,7 @@ NodeSet ObjectingJudges(const CheckedBundle& proof, const Delivery& delivery) {
   return judges;
 }
 
-// What the counts of all members share. REQUIRES: IsContest, and a first pass.
+// The common input of all members' counts. REQUIRES: IsContest, and a first pass.
 struct Contest {
   explicit Contest(const CheckedBundle& proof)
       : delivery(DeliveryOf(proof, {.demand = Demand{}})),

@@ -148,7 +148,7 @@ def copy_or_abstain(known: str) -> str:
     return "0" if known[1] != known[-1] else MISSING
 
 
-# What the faulty member sees before it answers.
+# The faulty member's knowledge before it answers.
 KNOWLEDGE: dict[str, Callable[[str], object]] = {
     "the right result": lambda known: None,
     "the rivals' answers too": lambda known: known[:-1],

@@ -101,7 +101,7 @@ std::string Outvoted(const Json& row) {
   return compared == 0 ? "-" : Concat(Number(row, "outvoted"), " of ", compared);
 }
 
-// What an operator needs to choose between the models.
+// The figures by which an operator chooses between the models.
 std::string ShortTable(const Json& rows, size_t width) {
   std::vector<TextTable::Column> columns = {{kTitleOfMember}};
   for (const char* title : {"score", "best", "outvoted", "missing", "time", "cost"}) {
