@@ -74,7 +74,7 @@ bool HasProxy() {
   return false;
 }
 
-absl::Status Failure(CURL* easy, const NodeAddress& node, CURLcode code, const char* error) {
+absl::Status ErrorOfTransfer(CURL* easy, const NodeAddress& node, CURLcode code, const char* error) {
   curl_off_t sent = 0;
   curl_easy_getinfo(easy, CURLINFO_PRETRANSFER_TIME_T, &sent);
   if (code == CURLE_OPERATION_TIMEDOUT && sent > 0) {
@@ -146,7 +146,7 @@ absl::StatusOr<HttpResponse> Perform(const NodeAddress& node, const HttpClientOp
     return absl::ResourceExhaustedError(
         absl::StrCat("the node's reply is longer than ", call.max_reply_bytes, " bytes"));
   }
-  if (code != CURLE_OK) return Failure(easy, node, code, error);
+  if (code != CURLE_OK) return ErrorOfTransfer(easy, node, code, error);
   long status = 0;
   curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
   receiver.response.status = static_cast<int>(status);
