@@ -54,6 +54,25 @@ DigitRun DigitRunAt(std::string_view text) {
   return run;
 }
 
+// Skips the words that are too short to begin a picture. The quick build does not optimise, so this
+// loop over most bytes of a text calls no function.
+size_t SkipShortWords(std::string_view text, size_t from) {
+  const char* const bytes = text.data();
+  const size_t size = text.size();
+  size_t word = from;
+  for (size_t at = from; at < size && at - word < kSignatureDigits; ++at) {
+    const char c = bytes[at];
+    // The escapes have the last five.
+    const bool may_be_digit = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                              (c >= '/' && c <= '9') || c == '+' || c == '\\' || c == '%' ||
+                              c == '&' || c == '#' || c == ';';
+    if (may_be_digit) continue;
+    if (c == ',' && at > 0 && bytes[at - 1] == '4') return word;  // the end of "base64,"
+    word = at + 1;
+  }
+  return word;
+}
+
 // The length of the match at the beginning of `text`, or 0.
 size_t MatchedBytes(std::string_view text, const re2::RE2& pattern) {
   re2::StringPiece rest(text.data(), text.size());
@@ -156,6 +175,7 @@ void LeaveOutEncodedPictures(Document& file, LineNumbers numbers) {
   std::string kept;
   size_t pictures = 0, copied = 0, empty_lines = 0;
   for (size_t at = 0; at < text.size();) {
+    if (!text.substr(0, at).ends_with("base64,")) at = SkipShortWords(text, at);
     const DigitRun run = DigitRunAt(text.substr(at));
     if (run.digits == 0) {
       at += text.substr(at).starts_with("\\n") ? 2 : 1;
