@@ -64,6 +64,9 @@ void GrowingText::AddCharacter(std::string_view character) {
   }
   line_.held += character;
   if (line_.head.size() < kMaxHeldBytes) line_.head += character;
+  // No later character moves the letters with which a text begins, and the reader waits for them.
+  in_first_word_ &= absl::ascii_isalpha(character[0]) && line_.head.size() < ProseColumns(screen_);
+  if (in_first_word_) Release(/*now=*/false);
 }
 
 void GrowingText::Release(bool now) {
@@ -139,6 +142,7 @@ void GrowingText::WriteHeld() {
 }
 
 void GrowingText::EndLine() {
+  in_first_word_ = false;
   if (!code_ && !line_.begun && IsBlank(line_.held)) {
     EndTable();
     ++blank_lines_;

@@ -49,7 +49,7 @@ class GrowingText {
   std::optional<CodeBlock> code_;
   std::vector<std::string> table_;
   size_t blank_lines_ = 0;  // they wait for a further line
-  bool has_line_ = false, after_return_ = false;
+  bool has_line_ = false, after_return_ = false, in_first_word_ = true;
 };
 
 }  // namespace decentd
