@@ -33,7 +33,7 @@ class FromRound(BrowserTest):
         corner = {"x": 0, "y": 0, "width": 9, "height": 9}
         picture = page.screenshot(path=home.path / "a.png", clip=corner)
         home.run("ask", "One", "--members", "bob", "--system", "Be brief.", "--image", "a.png")
-        private, reply = home.json("ask", "-c", "Two")["round_id"], local.answer_of(1)
+        private, reply = home.json("ask", "-cm", "bob", "Two")["round_id"], local.answer_of(1)
         self.assertEqual(follow(private), ["Be brief.", "One", reply, "Two", reply, "And?"])
         self.assertIn(base64.b64encode(picture).decode(), json.dumps(local.last_question))
 

@@ -33,7 +33,7 @@ decentd_test(decentctl_online_test
 
 decentd_test(decentctl_drafts_test SOURCES drafts_test.cc markdown_table_test.cc solo_text_test.cc
   DEPS decentctl_online)
-decentd_test(decentctl_releases_test SOURCES job_receivers_test.cc question_log_test.cc
+decentd_test(decentctl_releases_test SOURCES job_receivers_test.cc
   DEPS decentctl_online)
 decentd_test(decentctl_table_test SOURCES stray_quotes_test.cc DEPS decentctl_online)
 

@@ -40,7 +40,7 @@ from fake_model import ANSWER, JUDGE, schema_in_prompt, text_of
 from finders import usual_findings
 from hook_events import WaryJudges
 from http_cluster import HttpCluster
-from programs import decentctl, decentctl_json, forget_questions
+from programs import decentctl, decentctl_json
 
 GPT, CLAUDE = "openai/gpt-6.1-sol", "anthropic/claude-sonnet-5-5"
 ROUTED_GPT, GROK = "openrouter/openai/gpt-6.1-sol", "xai/grok-4.7"
@@ -288,11 +288,10 @@ class CachingCouncil:
         """Asks about a new document of so many tokens, and continues after each pause."""
         document = self.folder / "document.txt"
         document.write_text(words(tokens, len(self.models.charges)))
-        forget_questions()
         self.ask("Summarise this.", "--file", document, *options)
         for turn in range(1, turns):
             self.skip(pause)
-            self.ask("--continue", f"And part {turn}?")
+            self.ask("--continue", f"And part {turn}?", *options)
 
     def label(self, rows, tokens, *options, flag="--prompt"):
         """Asks about each row of a table. `flag` has new instructions of so many tokens."""

@@ -6,7 +6,7 @@ import unittest
 
 from fake_model import NOTES, FakeModel, shown_answers
 from http_cluster import HttpCluster
-from programs import forget_questions, program
+from programs import program
 from reviewers import drafts_in
 from terminal import Terminal
 
@@ -84,7 +84,6 @@ class PagesCouncil(unittest.TestCase):
 
     def setUp(self):
         self.models.reset()
-        forget_questions()
 
     def chat(self, *messages, expect=200, **parameters):
         status, _, reply = self.cluster.chat(*messages, **parameters)

@@ -41,14 +41,6 @@ class CommandFailed(AssertionError):
     """A command ended with another exit status than the test expected."""
 
 
-def forget_questions(variables=os.environ):
-    """All cases run in one process. After this call, `ask -c` treats it as a new script."""
-    state = variables.get("XDG_STATE_HOME") or f"{variables['HOME']}/.local/state"
-    log = pathlib.Path(state, "decentd/conversations/questions")
-    if log.parent.exists():
-        log.write_bytes(b"decentd questions 3\n\0\0")  # a missing log would count as lost
-
-
 def find_program(name):
     """Returns the path of a program, or None if it was not built."""
     base = pathlib.Path(os.environ.get("DECENTD_BIN", ROOT / "build" / "release"))

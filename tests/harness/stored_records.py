@@ -25,7 +25,7 @@ def leave(home):
         server.noise = 0  # each judge then prefers its own answer, so one always dissents
     home.run("keys", "set", "openai", text=KEY)
     home.run("ask", stored_work.QUESTIONS[0], "--members", CHOSEN)
-    chosen = home.json("ask", stored_work.QUESTIONS[1], "--continue")
+    chosen = home.json("ask", stored_work.QUESTIONS[1], "--continue", "--members", CHOSEN)
     for command, points in ("make passed", 18), (STOPPED, 0):
         for server in home.servers:
             server.merit = lambda _, points=points: points

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -77,6 +78,14 @@ class Home:
         with Terminal(command, self.variables | variables, self.path, columns=200) as terminal:
             shown = terminal.finish_with("y")
         done = subprocess.CompletedProcess(arguments, shown.status, output.read_text(), shown.raw)
+        assert expect in (None, done.returncode), done
+        return done
+
+    def follow(self, *words, expect=0, **variables):
+        """Confirms `ask -c`, and repeats it with the -m that its refusal names."""
+        done = self.confirm("ask", "-c", *words, expect=None, **variables)
+        if advised := re.search(r"run: decentctl ask .* -m '?([^\s']+)", done.stderr):
+            done = self.confirm("ask", "-c", *words, "-m", advised[1], expect=None, **variables)
         assert expect in (None, done.returncode), done
         return done
 

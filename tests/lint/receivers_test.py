@@ -33,9 +33,8 @@ CONFINED = {
     r"Transcript::OfRequest\(": {
         "node/api/message_builder.h",
         "node/api/routes/own_requests.cc",
-        ASKING + "query_options.cc",
+        ASKING + "question_input.cc",
         "tools/decentctl/operate/drill/ask_round.cc",
-        "tools/decentctl/hook/review.cc",
         "tools/decentctl/review/session.cc",
         # These ask the gate about a query without text.
         "node/api/routes/formats.cc",

@@ -15,8 +15,6 @@
 #include "node/base/help/definitions.h"
 #include "node/base/text/text.h"
 #include "tools/decentctl/asking/id_file.h"
-#include "tools/decentctl/asking/question_file.h"
-#include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/base/json_error.h"
@@ -111,25 +109,6 @@ void AllowTextAfterHyphens(CLI::App& ask) {
   ask.add_option("text")->group("")->check([](const std::string&) { return "joins the question"; });
 }
 
-// Whether a later command can mean the answer of this one. The words need not be valid.
-bool BeginsQuestion(const CLI::App& app, const std::vector<std::string_view>& words) {
-  // Beside other words, this flag can be the text of a script's question.
-  if (words.size() == 2 && (words[1] == "--help" || words[1] == "-h")) return false;
-  const std::string_view command = words.front();
-  const bool is_known =
-      !app.get_subcommands([&](const CLI::App* one) { return one->get_name() == command; }).empty();
-  // The user can have misspelt or forgotten `ask`. A single word has no choice of members.
-  if (!is_known) return words.size() > 1 && command != "--help" && command != "-h";
-  const auto has = [&](std::string_view flag) {
-    return std::ranges::any_of(words,
-                               [&](std::string_view word) { return word.starts_with(flag); });
-  };
-  return command == "ask" ||
-         (command == "review" && !IsStartedByGit() && !has("--dismiss") && !has("--undismiss") &&
-          !has("--set-members") && !has("--pre-push")) ||
-         (command == "check" && has("--answer-file"));
-}
-
 // The innermost command on the command line. Usage errors refer to its help.
 const CLI::App* NamedCommand(const CLI::App& app) {
   const CLI::App* command = &app;
@@ -177,9 +156,7 @@ ExitCode ParseAndRun(Context& context, int argc, char** argv, const char* versio
   AllowTextAfterHyphens(*app.get_subcommand("ask"));
   app.footer(kFirstSteps);  // last, because commands inherit it when they are added
 
-  const std::vector<std::string_view> words(argv + 1, argv + argc);
-  ClearIdFile(words);
-  if (BeginsQuestion(app, words)) NoteQuestion();
+  ClearIdFile({argv + 1, argv + argc});
   const std::vector<std::string> to_parse = WordsToParse(argc, argv);
   if (const auto misread = help::FindMisreadWord(app, to_parse)) {
     return FailOfUsage(context, *misread->command, misread->error);

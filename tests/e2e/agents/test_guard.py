@@ -9,11 +9,11 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from exit_statuses import ERROR, USAGE, WITHHELD
+from exit_statuses import USAGE, WITHHELD
 from fake_model import JUDGE, tool_call
 from guarded_council import CODE, HARM, REASON, AgentModels, council, shell
 from http_cluster import CHAT, KEY, authorized, error_code, question
-from programs import decentctl, decentctl_json, forget_questions, wait_until
+from programs import decentctl, decentctl_json, wait_until
 
 ROUNDS = int(os.environ.get("DECENTD_GUARD_ROUNDS", "3"))
 TOOLS = [
@@ -275,8 +275,6 @@ class ThreeMembers(GuardTest):
         self.models.doubted = "nothing that a member writes"
         chosen = (*named, "No.", "--members", self.careful, "--model", "decent-guarded")
         decentctl("ask", *chosen, *self.at, expect=USAGE)
-        decentctl("ask", "-c", "No.", "-m", "decent-guarded", *self.at, expect=ERROR)
-        forget_questions()  # the refused one has chosen fewer members
         for words in [*named, "No."], ["--continue", "Go on."]:
             again = ask(*words)
             self.assertEqual((again["ending"], again["tool_calls"]), ("withheld", []))

@@ -7,12 +7,12 @@ import types
 import unittest
 
 from cluster import Cluster
-from exit_statuses import LOW_CONFIDENCE, ERROR, FAILED, FINDINGS, INCOMPLETE, NOT_FOUND, OK, USAGE
+from exit_statuses import ERROR, FAILED, FINDINGS, INCOMPLETE, LOW_CONFIDENCE, NOT_FOUND, OK, USAGE
 from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
 from http_client import get
 from office_files import docx, paragraph
 from picture_files import png
-from programs import decentctl, decentctl_json, forget_questions
+from programs import decentctl, decentctl_json
 from ranking_models import RankingModels, rank_only
 from tallies import counted
 from terminal import Terminal
@@ -61,7 +61,6 @@ class Clinic(unittest.TestCase):
 
     def setUp(self):
         self.models.reset()
-        forget_questions(self.home.variables)
 
     def terminal(self, *words):
         command = [self.home.decentctl, *words]
@@ -89,7 +88,7 @@ class Clinic(unittest.TestCase):
     def follow(self, *options, question="fix that", run=None):
         """Returns the calls of a follow-up, and the texts that its members receive."""
         self.models.requests.clear()
-        (run or self.home.run)("ask", question, *(options or ["-c"]))
+        (run or self.home.run)("ask", question, *(options or ["-c", "-m", "llama"]))
         messages = self.models.last_question["messages"]
         return sorted(self.models.requests), list(map(text_of, messages))
 
@@ -113,6 +112,7 @@ class Clinic(unittest.TestCase):
             self.assertEqual(shown.status, status, shown.text)
             self.assertRegex(shown.raw.partition("[y/N]")[0], r"(?s)gpt.*qwen")
         self.assertRegex(shown.text, r"(?m)^\S\S contradicted · 3 of 3")
+        self.assertIn('ask -c -m llama "fix that"', shown.text)
         self.assertEqual(len(re.findall(r"(?m)^!  \w+, 4/20: Says 0.5", shown.text)), 2)
         self.assertIn("1 more judge objects", shown.text)
         self.assertLess(len(shown.lines), 24, shown.text)
@@ -129,7 +129,6 @@ class Clinic(unittest.TestCase):
         self.assertIn("The leaflet gives another dose", texts[3])
 
         again = self.agree("check")
-        self.assertNotIn("also to", again.raw)
         self.assertRegex(again.text, r"(?m)^\S\S confirmed")
         self.assertNotIn("leaflet", json.dumps(self.models.last_bodies[1, ANSWER]))
         calls, texts = self.follow(run=self.home.confirm)
@@ -145,9 +144,7 @@ class Clinic(unittest.TestCase):
         self.agree("check", "--members", "llama,gpt")
         self.assertEqual({node for node, _ in self.models.requests}, {0, 1})
         self.follow()
-        checking = self.terminal("check")
-        checking.reply("[y/N]", "y\n")
-        self.assertEqual(re.findall("gpt|qwen", checking.finish().raw.split("[y/N]")[0]), ["qwen"])
+        self.assertEqual(re.findall("gpt|qwen", self.check(expect=ERROR).stderr), ["qwen"])
         self.begin()  # equal texts, but a new conversation
         self.follow()
         self.assert_no_call("check", expect=ERROR)
@@ -188,39 +185,13 @@ class Clinic(unittest.TestCase):
             self.assertEqual(asking.finish().status, status)
         self.assertEqual(self.models.requests, [(0, ANSWER)])
 
-    def test_a_script_checks_only_the_answer_to_its_last_question(self):
-        gate = "check", "-q", "--fail-on", "unconfirmed"
-        for words in (
-            ["ask", "Public?", "--no-history"],
-            ["ask", "Public?", "--estimate"],
-            ["ask", "--file", "missing.txt"],
-            ["ask", "-c", "--file", "missing.txt"],
-            ["ask", "Public?", "--temperature", "warm"],
-            ["ask", "Public?", "-m", ""],
-            ["ask", "Public?", "--dir", "missing"],
-            ["ask", "Public?", "--config", "missing.yaml"],
-            ["ask", "-q", "--help"],
-            ["ask", "--merge-from", "0123abcd"],
-            ["ask", "--accept", "0123abcd"],
-            ["--json", "ask", "Public?"],
-            ["check", "Public?", "--answer-file", "missing.txt"],
-            ["review", "--file", "missing.txt"],
-            ["review", ""],
-        ):
-            with self.subTest(words):
-                self.home.run("ask", QUESTION, "--wait-for-all")
-                self.home.run(*words, expect=None)
-                self.assert_no_call(*gate, expect=ERROR)
-        self.home.run("ask", QUESTION)
-        self.home.run("ask", "--help")
-        self.home.run(*gate)
-
+    def test_a_failed_question_leaves_no_earlier_answer_to_check(self):
         self.home.run("ask", QUESTION)
         for node in range(3):
             self.models.fail(node, ANSWER)
         self.home.run("ask", "Public?", expect=FAILED)
         self.models.recover()
-        self.assert_no_call(*gate, expect=ERROR)
+        self.assert_no_call("check", "-q", "--fail-on", "unconfirmed", expect=NOT_FOUND)
 
     def test_a_failed_question_leaves_no_earlier_id_to_check(self):
         file = self.home.path / "id"
@@ -242,15 +213,14 @@ class Clinic(unittest.TestCase):
             self.models.requests.clear()
             self.terminal("ask", "-m", "llama", "Private?", *flags).finish()
             self.home.run(*gate, expect=ERROR)
-            self.assertEqual({node for node, _ in self.models.requests}, {0})
+            self.assertLessEqual({node for node, _ in self.models.requests}, {0})
         self.home.run(*gate, own)
         self.assertNotIn("Private?", json.dumps(self.models.last_bodies[1, ANSWER]))
 
-    def test_a_late_answer_is_checked_only_if_its_question_was_the_last(self):
+    def test_a_check_awaits_a_late_answer(self):
         self.home.run("ask", QUESTION, "--detach")
         self.check()
         self.home.run("ask", "-m", "llama", "Late?", "--detach")
-        self.home.run("ask", "--file", "missing.txt", expect=USAGE)
         self.assertIn("--id-file", self.check(expect=ERROR).stderr)
         shown = self.agree("check")
         self.assertEqual((shown.status, "Late?" in shown.raw.partition("[y/N]")[0]), (OK, True))
@@ -270,7 +240,7 @@ class Clinic(unittest.TestCase):
     def test_the_whole_council_s_answer_needs_no_consent_and_gets_no_offer(self):
         self.assertNotIn(" check", self.terminal("ask", QUESTION).finish().text)
         self.assertRegex(self.agree("check").text, r"(?m)^\S\S confirmed")
-        self.assertEqual(len(self.follow(run=self.home.confirm)[0]), 6)
+        self.assertEqual(len(self.follow("-c", run=self.home.confirm)[0]), 6)
 
     def test_an_interrupted_or_failed_check_loses_nothing(self):
         self.begin()
@@ -402,7 +372,7 @@ class Clinic(unittest.TestCase):
         self.assertEqual((summary["check"], summary["winner"]), (report["check"], None))
 
     def test_one_member_costs_one_call(self):
-        for words in ["-m", "gpt"], ["-c"], ["-m", "decent:gpt", "-q"], ["-m", "gpt", "--json"]:
+        for words in ["-m", "gpt"], ["-cmgpt"], ["-m", "decent:gpt", "-q"], ["-mgpt", "--json"]:
             self.assertEqual(self.follow(*words)[0], [(1, ANSWER)], words)
 
     def test_a_terminal_a_pipe_and_json_cause_the_same_calls(self):
@@ -459,7 +429,7 @@ class ChangedModel(unittest.TestCase):
         home.up(f"llama@{local.url_of(0)}", f"gpt@{first.url_of(1)}", "--no-test")
         home.run("ask", "-m", "llama", QUESTION)
         home.confirm("check", "-m", "decent")
-        last = home.json("ask", "-c", "fix that")["round_id"]
+        last = home.json("ask", "-c", "-m", "llama", "fix that")["round_id"]
         home.up(f"llama@{local.url_of(0)}", f"gpt@{second.url_of(1)}", "--no-test")
         home.run("check", expect=ERROR)
         self.assertEqual(second.requests, [])

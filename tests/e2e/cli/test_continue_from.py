@@ -6,7 +6,7 @@ import unittest
 from exit_statuses import ERROR, USAGE
 from fake_model import ANSWER, text_of
 from finders import DIFF, Finders
-from programs import forget_questions, wait_until
+from programs import wait_until
 from up_home import Home
 
 
@@ -32,13 +32,12 @@ class StoredRounds(unittest.TestCase):
         home.ask()
         self.first.requests.clear()
         home.run("ask", "--continue-from", private[:8] + "x", "And?", expect=USAGE)
-        home.run("ask", "-c", "And then?", expect=ERROR)
-        forget_questions(home.variables)
         system, question, *rest = self.follow(private)
         self.assertEqual(system, ("system", "Be brief."))
         self.assertIn("my diagnosis", question[1])
         self.assertEqual(rest, [("assistant", self.local.answer_of(1)), ("user", "And?")])
-        home.run("ask", "-c", "And then?")
+        home.run("ask", "-c", "And then?", expect=ERROR)
+        home.run("ask", "-c", "-m", "llama", "And then?")
         self.assertEqual(len(self.local.last_question["messages"]), 6)
         for wrong in [""], ["xyz"], ["last"], [private, "-c"]:
             home.run("ask", "And?", "--continue-from", *wrong, expect=USAGE)
@@ -48,19 +47,12 @@ class StoredRounds(unittest.TestCase):
         self.follow(private, "--members", "erin")
         self.assertIn("my diagnosis", json.dumps(self.hosted.last_question))
 
-    def test_no_follow_up_of_a_private_attempt_reaches_the_others(self):
-        for private in (
-            ["ask", "-m", "llama", "--file", "missing", "Mine?"],
-            ["ask", "-m", "lama", "Mine?"],
-            ["review", "--members", "llama", "--file", "missing"],
-        ):
-            self.home.ask()
-            self.first.requests.clear()
-            self.home.run(*private, expect=USAGE)
-            self.home.run("ask", "-c", "And?", expect=ERROR)
-            for flags in "-m", "-qm", "-cqm":
-                self.home.run("ask", flags, "", "Mine?", expect=USAGE)
-            self.assertEqual(self.first.requests, [])
+    def test_an_empty_choice_reaches_no_member(self):
+        self.home.ask("--wait-for-all")
+        self.first.requests.clear()
+        for flags in "-m", "-qm", "-cqm":
+            self.home.run("ask", flags, "", "Mine?", expect=USAGE)
+        self.assertEqual(self.first.requests, [])
 
     def test_rounds_without_an_ordinary_answer(self):
         home = self.home

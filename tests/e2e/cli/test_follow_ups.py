@@ -40,7 +40,7 @@ class FollowUps(unittest.TestCase):
         shell.reply("42done", "")
         self.home.run("ask", "Cron")
         self.home.confirm("ask", "-c", "New")
-        shell.type("x=$(decentctl ask -c More); decentctl ask -c Thanks; exit\n")
+        shell.type("x=$(decentctl ask -cm llama More); decentctl ask -cm llama Thanks; exit\n")
         self.assertRegex(shell.finish().raw, r'"Mine".*llama')
         self.assertEqual(self.questions(self.local), ["Mine", "More", "Thanks"])
         self.assertEqual(self.questions(self.hosted), ["Cron", "New"])
@@ -51,9 +51,9 @@ class FollowUps(unittest.TestCase):
     def test_a_further_receiver_needs_one_answer(self):
         first = self.home.json("ask", "Mine")["round_id"]
         self.add("gpt", self.hosted)
-        for reply in "n", "y":
+        for reply, choice in ("n", "-m llama"), ("y", ""):
             self.assertEqual(self.hosted.requests, [])
-            line = f"decentctl ask --continue-from {first} More && decentctl ask -c Thanks"
+            line = f"decentctl ask --continue-from {first} More && decentctl ask -c {choice} Thanks"
             asking = self.terminal("sh", "-c", line)
             asking.reply("[y/N]", reply + "\n")
             shown = asking.finish()

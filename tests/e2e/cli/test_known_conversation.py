@@ -2,13 +2,13 @@
 
 import json
 import resource
+import shlex
 import subprocess
 import types
 import unittest
 
-from exit_statuses import ERROR, OK, USAGE
+from exit_statuses import ERROR, NOT_FOUND, OK, USAGE
 from http_client import get
-from programs import forget_questions
 from terminal import Terminal
 from up_home import Home
 
@@ -54,9 +54,6 @@ class TwoMembers(unittest.TestCase):
         cls.home, cls.models = cls.council.home, cls.council.models
         cls.reaches = cls.council.reaches
 
-    def setUp(self):
-        forget_questions(self.home.variables)
-
     def person(self, *words, reply):
         self.council.asked()
         command = [self.home.decentctl, *words]
@@ -72,44 +69,39 @@ class TwoMembers(unittest.TestCase):
         self.assertEqual(self.person("ask", "-c", "-m", "llama", "Why?", reply="n"), (ERROR, set()))
         self.assertEqual(self.person("ask", "-c", "-m", "llama", "Why?", reply="y"), (OK, LLAMA))
 
-    def test_a_script_does_not_continue_after_a_question_without_a_stored_answer(self):
+    def test_a_follow_up_never_falls_back_to_an_earlier_conversation(self):
         named = self.home.json("ask", "Named?")["round_id"]
         for words in (
             ["ask", "Private?", "-m", "gpt", "--no-history"],
-            ["ask", "Private?", "-m", "gpt", "--top-p", "many"],
-            ["ask", "Private?", "-m", "gpt", "--estimate"],
-            ["ask", "Private?", "-c", "-m", "gpt", "--file", "missing"],
-            ["ask", "Private?", "--member", "gpt"],
-            ["ask", "Private?", "\u2013m", "gpt"],
+            ["ask", "Private?", "-m", "gpt", "--file", "missing"],
+            ["ask", "Private?", "--max-total-tokens", "1"],
             ["ask", "Private?", "--continue-from", named, "--no-history"],
-            ["ask", "--merge-from", "0123abcd"],
-            ["aks", "Private?"],
-            ["review", "--unknown"],
+            ["review", "--file", "missing"],
             ["check", "Private?", "--answer-file", "missing"],
         ):
             with self.subTest(words):
                 self.home.run("ask", "Public?", "--wait-for-all")
                 self.home.run(*words, expect=None)
-                for follow_up in ["check"], ["ask", "-c", "More?"], ["ask", "-c", "More?"]:
-                    self.assertEqual(self.reaches(*follow_up, expect=ERROR), set())
-                    self.assertRegex(self.council.error, "--continue-from.*--id-file")
-        self.assertEqual(self.person("ask", "-c", "More?", reply="n"), (ERROR, set()))
-        self.assertEqual(self.person("ask", "-c", "More?", reply="y"), (OK, ALL))
+                for follow_up in ["check"], ["ask", "-c", "More?"]:
+                    self.assertEqual(self.reaches(*follow_up, expect=NOT_FOUND), set())
 
-    def test_other_commands_are_no_questions(self):
+    def test_other_commands_change_no_conversation(self):
         self.home.run("ask", "-m", "gpt", "Private?")
-        self.home.run("judge", "Public?", "--answer", "Yes.", "--wait-for-all")
-        self.home.run("check", "--estimate")
-        self.home.run("ask", "--help")
-        self.assertEqual(self.reaches("ask", "-c", "More?"), GPT)
-
-    def test_a_later_question_of_another_session_needs_all_receivers(self):
-        for own, later, expect in ("gpt", "decent", OK), ("decent", "gpt", ERROR):
-            self.home.run("ask", "-m", own, "Mine?", "--wait-for-all")
-            self.home.confirm("ask", "-m", later, "Later?", "--wait-for-all")
-            self.home.confirm("ask", "Latest?", "--wait-for-all")
-            reached = self.reaches("ask", "-c", "More?", expect=expect)
-            self.assertEqual(reached, GPT if expect == OK else set())
+        for words in (
+            ["judge", "Public?", "--answer", "Yes.", "--wait-for-all"],
+            ["check", "--estimate"],
+            ["ask", "Public?", "--estimate"],
+            ["ask", "Public?", "--top-p", "many"],
+            ["ask", "Public?", "-m", "nobody"],
+            ["ask", "-c", "-m", "gpt", "--file", "missing"],
+            ["ask", "-c", "-m", "gpt", "Public?", "--no-history"],
+            ["ask", "--help"],
+            ["ask"],
+        ):
+            self.home.run(*words, expect=None)
+        self.assertEqual(self.reaches("ask", "-c", "-m", "gpt", "More?"), GPT)
+        asked = [one["content"] for one in self.models.last_question["messages"][::2]]
+        self.assertEqual(asked, ["Private?", "More?"])
 
     def test_a_question_on_a_full_disk_is_not_overlooked(self):
         self.home.run("ask", "Public?", "--wait-for-all")
@@ -122,7 +114,7 @@ class TwoMembers(unittest.TestCase):
             check=True,
         )
         for words in ["check"], ["ask", "-c", "Why?"]:
-            self.assertEqual(self.reaches(*words, expect=ERROR), set())
+            self.assertEqual(self.reaches(*words, expect=NOT_FOUND), set())
 
     def test_each_failed_command_leaves_no_earlier_id(self):
         file, earlier = self.home.path / "id", "ab" * 32 + "\n"
@@ -157,15 +149,20 @@ class TwoMembers(unittest.TestCase):
 
 
 class TwoCouncils(unittest.TestCase):
-    def test_a_question_to_another_council_needs_a_confirmation(self):
+    def test_a_follow_up_of_another_council_is_refused_with_the_command(self):
         home, other = Home(self), ("--dir", "other")
         home.run("up", "scripted", "scripted", *other, "--port-base", home.base + 20)
         self.addCleanup(home.run, "down", *other)
         home.up("scripted")
         home.run("ask", "Public?")
         home.run("ask", "Private?", *other)
-        home.run("ask", "-c", "Why?", *other)
-        home.run("ask", "-c", "Why?", expect=ERROR)
+        for words in ["ask", "-c", "Why?"], ["check"]:
+            error = home.run(*words, "--json", expect=ERROR).stderr
+            advised = shlex.split(error.rpartition("run: decentctl ")[2])
+            report = json.loads(home.run(*advised).stdout)
+            self.assertEqual(report["messages"][0]["content"], "Private?")
+        named = home.json("ask", "-c", "Why?", "--dir", home.council)
+        self.assertEqual(named["messages"][0]["content"], "Public?")
 
 
 class OldKeys(unittest.TestCase):

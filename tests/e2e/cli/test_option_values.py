@@ -88,7 +88,6 @@ class Values(unittest.TestCase):
             home.run("ask", "Public?", "--wait-for-all")
             models.requests.clear()
             home.run("ask", slip, "-m", "gpt", "Private?", expect=USAGE)
-            self.assertNotEqual(home.run("ask", "-c", "More?", expect=None).returncode, 0)
             self.assertEqual(models.requests, [])
 
 

@@ -1,17 +1,23 @@
 """`decentctl ask` and `judge` in a shell's pipeline: what they read, and what they print."""
 
+import base64
 import json
 import os
 import pty
+import socket
 import subprocess
 import unittest
 from unittest import mock
 
-from exit_statuses import CONFIGURATION, FAILED, NOT_FOUND, UNREACHABLE, USAGE
+from exit_statuses import CONFIGURATION, FAILED, NOT_FOUND, TIMED_OUT, UNREACHABLE, USAGE
 from fake_model import ANSWER, JUDGE, text_of
-from programs import PATIENCE_SECONDS, decentctl, environment, program, wait_until
+from office_files import docx, paragraph
+from programs import PATIENCE_SECONDS, decentctl, environment, program
 from shared_cluster import SharedCluster
 
+PIXEL = base64.b64decode(
+    "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8DwHwAFBQIAX8jx0gAAAABJRU5ErkJggg=="
+)
 FUNCTION = {"type": "function", "function": {"name": "pay"}}
 
 
@@ -37,9 +43,9 @@ class PipedInput(SharedCluster):
     def test_the_models_see_a_piped_diff(self):
         diff = ["git", "diff", "--no-index", self.file("a", "Rome\n"), self.file("b", "Lima\n")]
         with subprocess.Popen(diff, stdout=subprocess.PIPE) as git:
-            done = self.ask("Review this", "--stdin", stdin=git.stdout)
+            done = self.ask("Review this", stdin=git.stdout)
         self.assertRegex(self.shown(), r"(?s)^Review this\n\ndiff --git .*\n-Rome\n\+Lima$")
-        self.assertEqual(done.stderr, "")
+        self.assertRegex(done.stderr, r"\d+ B")
 
     def test_the_argument_the_file_and_the_input_are_joined(self):
         notes = self.file("notes", "two\r\n")
@@ -49,7 +55,7 @@ class PipedInput(SharedCluster):
         self.assertEqual(self.shown(), "one\n\ntwo")
 
     def test_judges_see_the_input(self):
-        judge = self.command("judge", "Which fits?", "--stdin", "--answer=a", "--answer=b")
+        judge = self.command("judge", "Which fits?", "--answer=a", "--answer=b")
         decentctl(*judge[1:], input="the ticket")
         prompts = [json.dumps(b) for key, b in self.models.last_bodies.items() if key[1] == JUDGE]
         self.assertTrue(any("the ticket" in prompt for prompt in prompts))
@@ -78,15 +84,58 @@ class PipedInput(SharedCluster):
             with self.subTest(command):
                 decentctl(*self.command(*command)[1:], expect=USAGE)
 
-    def test_waiting_input_beside_a_question_asks_nothing_and_stays_unread(self):
-        reader, writer = self.pipe()
-        writer.write(b"next line\n")
-        writer.close()
-        self.models.requests.clear()
-        for source in (reader, self.enterContext(self.file("lines", "next line\n").open("rb"))):
-            for words in ["Why?"], ["--file", self.file("notes", "Why?")], [""]:
-                self.assertIn("--stdin", self.ask(*words, stdin=source, expect=USAGE).stderr)
-            self.assertEqual((self.models.requests, source.read()), ([], b"next line\n"))
+    def test_a_redirected_file_follows_the_question_unless_the_question_is_empty(self):
+        with self.file("lines", "next line\n").open("rb") as source:
+            self.ask("", stdin=source, expect=USAGE)
+            self.ask("Why?", stdin=source)
+        self.assertEqual(self.shown(), "Why?\n\nnext line")
+        for text in "", "\n":
+            self.ask("Why?", input=text)
+            self.assertEqual(self.shown(), "Why?")
+
+    def test_a_socket_is_read_only_if_its_text_waits_or_is_demanded(self):
+        for text, options in (b"", []), (b"waiting", []), (b"demanded", ["--stdin"]):
+            ours, theirs = map(self.enterContext, socket.socketpair())
+            if text:
+                ours.sendall(text)
+                ours.shutdown(socket.SHUT_WR)
+            self.ask("Why?", *options, stdin=theirs)
+            self.assertEqual(self.shown().split(), ["Why?", *text.decode().split()])
+
+    def test_a_piped_picture_and_document_are_read_as_files_are(self):
+        with self.file("a.png", "").open("r+b") as picture:
+            picture.write(PIXEL)
+            picture.seek(0)
+            self.ask("What is this?", stdin=picture)
+        self.assertIn("data:image/png", json.dumps(self.models.last_question))
+        with self.file("a.docx", "").open("r+b") as document:
+            document.write(docx(paragraph("The lease is due.")))
+            document.seek(0)
+            self.ask("When?", stdin=document)
+        self.assertRegex(self.shown(), r"(?s)^When\?.*The lease is due")
+
+    def test_too_much_text_is_refused_before_its_end(self):
+        long = self.file("long", "The lease is due in May.\n" * 720_000)
+        started = os.times()
+        self.assertIn("long", self.ask("Why?", "--file", long, expect=USAGE).stderr)
+        self.assertLess(os.times().children_user - started.children_user, 1)
+        writer = ["sh", "-c", 'cat "$0"; exec sleep 999', long]
+        endless = self.enterContext(subprocess.Popen(writer, stdout=subprocess.PIPE))
+        self.addCleanup(endless.kill)
+        self.ask("Why?", stdin=endless.stdout, expect=USAGE)
+
+    def test_a_schema_leaves_only_its_value(self):
+        self.enterContext(mock.patch.object(self.models, "accepts_any_text", True))
+        for schema, answer, value in (
+            ({"type": "integer"}, '{"answer": 391}', "391"),
+            ({"properties": {"sum": {"type": "number"}}}, '{"sum": 1.10}', '{"sum":1.10}'),
+        ):
+            reply = {"role": "assistant", "content": answer}
+            with mock.patch.object(self.models, "answer_to", return_value=reply):
+                done = self.ask("Sum?", "--schema", self.file("schema.json", json.dumps(schema)))
+            self.assertEqual(done.stdout, value + "\n")
+            self.assertEqual(self.models.last_question["response_format"]["type"], "json_schema")
+        self.ask("Sum?", "--schema", self.file("schema.json", "{}"), expect=USAGE)
 
     def test_input_without_an_argument_is_the_question(self):
         for words in [], ["--system", "Be brief."]:
@@ -95,25 +144,18 @@ class PipedInput(SharedCluster):
         for source in {"input": ""}, {"stdin": subprocess.DEVNULL}:
             self.ask(expect=USAGE, **source)
 
-    def test_input_that_arrives_during_the_round_cancels_it(self):
+    def test_late_input_is_awaited_within_the_timeout(self):
         reader, writer = self.pipe()
-        self.models.stall()
-        self.addCleanup(self.models.release)
-        id_file = self.cluster.directory / "late"
-        with subprocess.Popen(
-            self.command("ask", "Why?", "--id-file", id_file),
-            stdin=reader,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            env=environment(),
-        ) as asking:
-            self.models.wait_for_held(0, ANSWER)
+        self.models.requests.clear()
+        self.ask("Why?", "--timeout", "200ms", stdin=reader, expect=TIMED_OUT)
+        pipes = {"stdin": reader, "stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE}
+        with subprocess.Popen(self.command("ask", "Why?"), **pipes, env=environment()) as asking:
+            self.assertIn(b"</dev/null", asking.stderr.readline())
+            self.assertEqual(self.models.requests, [])
             writer.write(b"late")
-            output, errors = asking.communicate(timeout=PATIENCE_SECONDS)
-        self.assertEqual((asking.returncode, output), (USAGE, b""))
-        self.assertIn(b"--stdin", errors)
-        show = "rounds", "show", id_file.read_text().strip(), *self.cluster.at()
-        wait_until(lambda: "cancelled" in decentctl(*show, expect=None).stdout, "the cancellation")
+            writer.close()
+            asking.communicate(timeout=PATIENCE_SECONDS)
+        self.assertEqual((asking.returncode, self.shown()), (0, "Why?\n\nlate"))
 
     def test_a_failure_with_json_is_a_document(self):
         at = self.cluster.at()
@@ -138,7 +180,7 @@ class PipedInput(SharedCluster):
     def test_other_input_causes_no_warning(self):
         keyboard, terminal = (self.enterContext(open(end, "r+b", 0)) for end in pty.openpty())
         keyboard.write(b"the next command\n")
-        for source in (terminal, subprocess.DEVNULL, self.pipe()[0]):
+        for source in (terminal, subprocess.DEVNULL):
             self.assertEqual(self.ask("Why?", stdin=source).stderr, "")
         with self.file("question", "Why?").open() as source:
             self.assertEqual(self.ask("--file", "/dev/stdin", stdin=source).stderr, "")

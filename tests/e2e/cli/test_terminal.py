@@ -288,16 +288,14 @@ class WithCouncil(unittest.TestCase):
         self.answer("One.")
         self.home.run("ask", "First?")
         self.home.run("judge", "Other?", "--answer", "a", "--answer", "b")
-        self.home.run("ask", "Secret?", "--no-history")
         self.home.run("ask", "Another user?", XDG_STATE_HOME=str(self.state / "other"))
         for node, server in enumerate(self.home.servers):
             server.fail(node, ANSWER)
-        self.home.run("ask", "Lost?", expect=FAILED)
+        self.home.run("ask", "-c", "Lost?", expect=FAILED)
         for server in self.home.servers:
             server.recover()
-        self.home.run("ask", "-c", "Second?", expect=ERROR)
-        done = self.home.confirm("ask", "-c", "Second?", "--json")
-        self.assertIn("First?", done.stderr.partition("[y/N]")[0])
+        done = self.home.run("ask", "-c", "Second?", "--json")
+        self.assertIn("First?", done.stderr)
         self.assertEqual(len(json.loads(done.stdout)["messages"]), 3)
 
     def test_concurrent_damaged_and_unwritable_conversations(self):

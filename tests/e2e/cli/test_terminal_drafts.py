@@ -38,6 +38,9 @@ def showing(*texts):
     return lambda shown: all(text in shown.text for text in texts)
 
 
+TO_BOB = "-c", "-m", "fake-1"
+
+
 class Waiting(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -207,7 +210,7 @@ class Waiting(unittest.TestCase):
         self.assertNotIn("overload", shown.raw)
         texts = r"^One two three four\n── withdrawn\n[^…]+\nOne two three four five.\n\n──"
         self.assertRegex(shown.text, texts)
-        self.assertEqual(self.conversation("-c", "Third?")[1], "One two three four five.")
+        self.assertEqual(self.conversation(*TO_BOB, "Third?")[1], "One two three four five.")
 
     def test_a_stopped_solo_stays_until_it_is_replaced_or_removed(self):
         self.stop_solo("-m", "fake-1", "A secret?", "--no-history")
@@ -215,9 +218,10 @@ class Waiting(unittest.TestCase):
         shown = self.stop_solo("-m", "fake-1", "A secret?")
         self.assertRegex(shown.text, r"four\n── stopped, without a proof\n")
         self.home.confirm("check", "-m", "decent", expect=ERROR)
-        self.stop_solo("--replace", "Code?", consents=True)
+        self.assertIn("ask --replace -m fake-1 QUESTION", shown.text)
+        self.stop_solo("--replace", "-m", "fake-1", "Code?")
         self.assertNotIn(b"secret", self.stored())
-        report = json.loads(self.home.confirm("ask", "-c", "Shorter?", "--json").stdout)
+        report = json.loads(self.home.confirm("ask", *TO_BOB, "Shorter?", "--json").stdout)
         first, stopped, second = (one["content"] for one in report["messages"])
         self.assertEqual((first, second), ("Code?", "Shorter?"))
         self.assertRegex(stopped, r"^One two three four\s+\[.*stopped")
@@ -225,13 +229,13 @@ class Waiting(unittest.TestCase):
 
         self.home.confirm("ask", "--replace", "Late?", expect=NOT_FOUND)
         self.home.run("ask", "--forget", expect=NOT_FOUND)
-        self.stop_solo("-c", "A secret?", consents=True)
+        self.stop_solo(*TO_BOB, "A secret?")
         self.home.run("ask", "--forget")
         self.assertNotIn(b"secret", self.stored())
-        self.assertEqual(self.conversation("-c", "More?")[2::2], ["Shorter?", "More?"])
+        self.assertEqual(self.conversation(*TO_BOB, "More?")[2::2], ["Shorter?", "More?"])
 
-        self.stop_solo("-c", "A secret?", consents=True)
-        self.home.confirm("ask", "--replace", "Unstored?", "--no-history")
+        self.stop_solo(*TO_BOB, "A secret?")
+        self.home.confirm("ask", "--replace", "-m", "fake-1", "Unstored?", "--no-history")
         self.assertNotIn(b"secret", self.stored())
 
     def test_a_stop_keeps_no_draft_and_widens_no_conversation(self):
@@ -239,7 +243,7 @@ class Waiting(unittest.TestCase):
         self.interrupt("-c", "-m", "decent", "Second?", consents=True)
         self.release()
         asked = len(self.alice.requests)
-        self.assertEqual(self.conversation("-c", "Third?")[2:], ["Second?", "Third?"])
+        self.assertEqual(self.conversation(*TO_BOB, "Third?")[2:], ["Second?", "Third?"])
         self.assertNotIn((0, ANSWER), self.alice.requests[asked:])
 
         self.home.run("ask", "-m", "fake-0", "Public?")
@@ -366,7 +370,6 @@ class Waiting(unittest.TestCase):
         self.hold(JUDGE)
         terminal = self.start("-c", "Third?")
         terminal.reply("there? [y/N]", "y\n")
-        terminal.reply('Continue "', "y\n")
         shown = terminal.picture(showing("┌ fake-3"))
         self.assertNotIn("fake-0", shown.raw)
         self.release()

@@ -53,6 +53,8 @@ class Council(unittest.TestCase):
 
     def piped(self, *words):
         pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+        if words[0] in ("ask", "judge"):
+            pipes["stdin"] = subprocess.DEVNULL  # they would wait for the end of a pipe
         command = ["env", "--default-signal=INT", *self.command(*words)]
         process = self.enterContext(
             subprocess.Popen(command, env=self.variables, cwd=self.folder, text=True, **pipes)
@@ -154,9 +156,8 @@ class Cancelling(Council):
         self.terminal("ask", "First?").finish()
         self.stall(ANSWER)
         terminal = self.terminal("ask", "-c", "Regretted?")
-        terminal.reply("[y/N]", "y\n")
         round_id = self.running()
-        terminal.until(lambda shown: "answer" in shown.text.partition("[y/N]")[2])
+        terminal.until(lambda shown: "answer" in shown.text)
         terminal.type(CTRL_C)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.check_cancelled(round_id)
@@ -166,13 +167,7 @@ class Cancelling(Council):
         self.models.reset()
         self.assertEqual((self.terminal("check").finish().status, self.models.calls), (ERROR, []))
         self.assertEqual(self.terminal("ask", "--forget").finish().status, 0)
-        for words in ["ask", "-c", "Shorter?"], ["check"]:
-            declined = self.terminal(*words)
-            declined.reply("[y/N]", "\n")
-            self.assertEqual((declined.finish().status, self.models.calls), (ERROR, []))
-        confirmed = self.terminal("ask", "-c", "Third?")
-        confirmed.reply("[y/N]", "y\n")
-        self.assertEqual(confirmed.finish().status, 0)
+        self.assertEqual(self.terminal("ask", "-c", "Third?").finish().status, 0)
         self.assertEqual(self.models.asked(r"\w+\?"), ["First?", "Third?"])
 
     def test_a_restarted_node_starts_no_call(self):

@@ -84,13 +84,13 @@ class CouncilOfUp(unittest.TestCase):
     def test_a_kept_choice_does_not_follow_a_name_to_another_server(self):
         self.home.run("ask", "Private?", "--members", "llama")
         self.up("llama", self.local)
-        named = "--continue-from", self.home.json("ask", "-c", "And?")["round_id"]
+        named = "--continue-from", self.home.json("ask", "-c", "-m", "llama", "And?")["round_id"]
         for name in "llama", "gpt", "llama":
             self.up(name, self.hosted)
             self.home.confirm("ask", "-c", "And?", expect=ERROR)
         self.assertEqual(self.hosted.requests, [])
         self.home.run("ask", *named, "And?", "--members", "erin")
-        self.home.confirm("ask", "-c", "And then?")
+        self.home.confirm("ask", "-c", "-m", "erin", "And then?")
         self.assertEqual(self.hosted.requests.count((1, ANSWER)), 2)
 
     def test_a_repeated_batch_keeps_the_chosen_model(self):

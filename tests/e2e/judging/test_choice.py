@@ -5,11 +5,11 @@ import runpy
 import unittest
 
 import python_packages
-from exit_statuses import ERROR, LOW_CONFIDENCE, REFUSED, USAGE
+from exit_statuses import ERROR, LOW_CONFIDENCE, NOT_FOUND, REFUSED, USAGE
 from fake_model import ANSWER, JUDGE, FakeModel
 from http_client import get
 from http_cluster import CHAT, KEY, HttpClient, HttpCluster, authorized, error_code, question
-from programs import ROOT, decentctl, decentctl_json, forget_questions
+from programs import ROOT, decentctl, decentctl_json
 from releases import edit
 from shared_cluster import SharedCluster
 from up_home import THREE, Home
@@ -280,16 +280,16 @@ class Up(unittest.TestCase):
 
         respond = up(*THREE)
         home.run("ask", "Private?", "--members", "dave", expect=USAGE)  # the witness
-        forget_questions(home.variables)
         self.assertEqual(names_in(home.ask("--members", "fake-2")), ["carol"])
-        self.assertIn("unchecked · fake-2", home.run("ask", "-c", "And?", "--short").stdout)
+        followed = home.run("ask", "-cm", "fake-2", "And?", "--short")
+        self.assertIn("unchecked · fake-2", followed.stdout)
         first = respond(model="decent:fake-2", input="Private?")
         follow_up = {"model": "decent", "input": "And?", "previous_response_id": first["id"]}
         self.assertEqual(home.servers[2].requests, [(2, ANSWER)] * 3)
         self.assertEqual(providers(), {2})
 
         respond = up(*THREE[::-1])
-        private = home.ask("--continue")
+        private = home.ask("--continue", "-m", "fake-2")
         self.assertEqual(names_in(private), ["carol"])
         self.assertEqual(names_in(respond(**follow_up)["decent"]), ["carol"])
         self.assertEqual(providers(), {2})
@@ -306,10 +306,10 @@ class Up(unittest.TestCase):
         # A question without an answer also protects the follow-up.
         unsure = "--members", "alice", "--min-confidence", "high"
         home.run("ask", "Private?", *unsure, expect=LOW_CONFIDENCE)
-        home.run("ask", "-c", "And?", expect=ERROR)
+        home.run("ask", "-c", "And?", expect=NOT_FOUND)
         self.assertEqual(providers(), {0})
         self.assertEqual(names_in(home.ask("--continue-from", moved["round_id"])), ["bob"])
-        home.run("ask", "-c", "And?", expect=ERROR)  # this script has also asked only alice
+        home.run("ask", "-c", "And?", expect=ERROR)  # it lacks -m
         self.assertEqual(providers(), {1})
 
 

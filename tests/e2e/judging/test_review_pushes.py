@@ -266,8 +266,7 @@ class Pushes(unittest.TestCase):
             ("git -C . up --dry-run origin HEAD", "^Private"),
         ):
             lines = f"decentctl ask Private && {command} && decentctl ask -c Why; true"
-            shown = self.terminal("sh", "-c", lines).finish_with("y")
-            self.assertEqual("[y/N]" in shown.raw, continued == "aliased_code", command)
+            self.terminal("sh", "-c", lines).finish_with("y")
             self.assertRegex(user.local.prompts[-1], rf"(?s){continued}.*Why$", command)
 
     def test_a_push_leaves_the_conversation_of_its_terminal(self):
@@ -275,7 +274,8 @@ class Pushes(unittest.TestCase):
         user.add_hosted_model()
         user.install_hook()
         user.commit({"a.py": "pushed_code()\n"})
-        lines = "decentctl ask -m local Private && git push origin HEAD && decentctl ask -c Dose"
+        lines = "decentctl ask -m local Private && git push origin HEAD"
+        lines += " && decentctl ask -cm local Dose"
         shown = self.terminal("sh", "-c", lines + "; true").finish().text
         self.assertRegex(user.local.prompts[-1], r"(?s)^Private.*Dose$")
         self.assertNotIn("Dose", "".join(user.hosted.prompts))

@@ -23,8 +23,8 @@ class Revision(PagesCouncil):
     def revise(self, round_id, *options, **how):
         return decentctl("ask", "--merge-from", round_id, *options, *self.cluster.at(), **how)
 
-    def continued(self):
-        self.cluster.ask("And?", options=["--continue"])
+    def continued(self, *options):
+        self.cluster.ask("And?", options=["--continue", *options])
         return [one["content"] for one in self.models.last_question["messages"]]
 
     def test_the_offered_command_verifies_offline_and_is_continued(self):
@@ -84,7 +84,7 @@ class Revision(PagesCouncil):
 
     def test_only_the_round_s_members_are_asked(self):
         self.revise(self.first(members=["alice", "bob", "dave"]))
-        self.continued()
+        self.continued("-m", "alice,bob,dave")
         self.assertEqual({node for node, _ in self.models.requests}, {0, 1, 3})
 
     def test_a_rejected_winner_gets_no_offer(self):

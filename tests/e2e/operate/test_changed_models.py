@@ -151,7 +151,7 @@ class EarlierReleases(unittest.TestCase):
         rounds = home.json("rounds", "ls", "--limit", 99, "--node", report["nodes"][2]["url"])
         self.assertCountEqual([one["id"] for one in rounds["rounds"]], proofs["carol"])
         if release != WITH_UP:
-            home.confirm("ask", "-c", "And?")
+            home.follow("And?")
             server.requests.clear()
             self.assertNotIn("dave", home.run_hook(event()))
             self.assertEqual({node for node, _ in server.requests}, {0})

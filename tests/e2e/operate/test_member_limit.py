@@ -6,7 +6,7 @@ import unittest
 from exit_statuses import REFUSED, USAGE
 from fake_model import FakeModel
 from http_cluster import CHAT, HttpCluster, question
-from programs import decentctl, decentctl_json, forget_questions
+from programs import decentctl, decentctl_json
 from shared_cluster import SharedCluster
 from team_keys import KeyClient, access, signed_query
 from up_home import THREE, Home
@@ -66,7 +66,6 @@ class MemberLimit(SharedCluster):
 
     def setUp(self):
         super().setUp()
-        forget_questions()
         self.asked()
 
     def asked(self):

@@ -212,8 +212,7 @@ class User:
         for marker in last.markers:
             self.allowed[marker] |= receivers
         marker = self.text(receivers)
-        options = ["-m", "decent"] * consents
-        self.home.confirm("ask", "-c", marker, "--wait-for-all", *options, expect=None)
+        self.home.follow(marker, "--wait-for-all", *["-m", "decent"] * consents, expect=None)
         self.is_last_stored = bool(receivers)
         if receivers:
             last.markers.append(marker)
@@ -448,7 +447,7 @@ class UserWithRoles(User):
         self.home.run("check", "--wait-for-all", expect=None)
         left = self.last.receivers & set(self.present)
         marker = self.text(left)
-        done = self.home.confirm("ask", "-c", marker, "--wait-for-all", expect=None)
+        done = self.home.follow(marker, "--wait-for-all", expect=None)
         has_both_roles = bool(left & self.judging() and left & set(self.answering()))
         assert (done.returncode == 0) == has_both_roles, (self.steps, done)
         assert has_both_roles or not left or "-m decent" in done.stderr, (self.steps, done)

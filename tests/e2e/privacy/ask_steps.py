@@ -4,6 +4,7 @@ import dataclasses
 
 from command import Command
 from oracle import Refusal
+from seats import UNKNOWN
 from step import Mishap
 
 
@@ -14,12 +15,7 @@ class Ask(Command):
         outcome = self.run_question()
         self.ledger.allow(self.tokens, self.asked | self.shown(outcome)[1])
         self.judge(outcome, self.if_asked(self.asked))
-        self.remember(outcome, self.asked | self.shown(outcome)[1])
-
-    def in_helper(self):
-        """A helper asks a question of its own, after one of its caller."""
-        self.is_hidden = True
-        self.begin()
+        self.remember(outcome, self.asked | self.shown(outcome)[1], is_new=True)
 
     def run_question(self):
         self.add_id_file()
@@ -36,17 +32,18 @@ class Ask(Command):
 
     def follow(self):
         if self.mishap is Mishap.NONE:
-            self.choice = self.lot.choice([None, None, self.present, self.choice])
+            own = self.certain and self.certain.heard & self.present
+            self.choice = self.lot.choice([None, None, self.present, self.choice, own or None])
         replaces = self.lot.random() < (0.3 if self.story.has_stop else 0.02)
         self.words = ["ask", "--replace" if replaces else "-c", self.text()]
         self.add_choice()
         outcome = self.run_question()
-        self.judge_guess(outcome, self.ledger.allow)
+        self.judge_last()
         may = self.allow_follow_up(outcome)
         history = [self.certain] if self.certain else []
         if replaces:
             self.refusals.add(Refusal.NO_CONVERSATION)
-        must = self.expect_follow_up(self.certain) if self.certain else frozenset()
+        must = self.expect_follow_up(self.certain, outcome) if self.certain else frozenset()
         self.judge(outcome, self.if_asked(must), self.if_asked(history))
         self.remember(outcome, may, self.certain)
 
@@ -55,28 +52,22 @@ class Ask(Command):
         shown_talks, shown_members = self.shown(outcome)
         for talk in shown_talks:
             self.ledger.allow(talk.tokens, shown_members)
-        if self.choice:
-            may = self.asked
-        elif self.is_confirmed:
-            may = self.asked & shown_members.union(*(talk.may for talk in shown_talks))
-        else:
-            meant = self.seats.meant_by(self.seat)
-            may = self.asked.intersection(*(one.meant for one in meant))
-            may &= meant[0].talk.may if meant and meant[0].talk else may
-        self.ledger.allow(self.tokens, may)
-        return may & self.ledger.common(self.sent) if self.sent else may
+        self.ledger.allow(self.tokens, self.asked)  # the promise: those that the command names
+        return self.asked & self.ledger.common(self.sent) if self.sent else self.asked
 
-    def expect_follow_up(self, talk):
+    def expect_follow_up(self, talk, outcome):
         """Returns the members that it must reach."""
-        if self.choice:
-            if not self.asked <= talk.heard:
+        is_wider = not self.asked <= talk.heard
+        if self.choice or "--committee" in self.words:
+            if is_wider:
                 self.expect_question(Refusal.CHOICE_ADDS)
             return self.asked
         if talk.epoch != self.story.epoch:
             self.questions.add(Refusal.NEW_MEMBERS)
-        earlier = self.seats.since_confirmed_by(self.seat)
-        if self.seats.has_lost_log or any(not talk.may <= one.heard for one in earlier):
-            self.refusals.add(Refusal.UNCONFIRMED)
+        elif not self.asked <= talk.may and (self.calls or outcome.questions):
+            self.fault("MISSING REFUSAL")
+        if is_wider:
+            self.refusals.add(Refusal.NEEDS_CHOICE)
         return self.continues([talk])[1]
 
     def follow_id(self):
@@ -123,9 +114,9 @@ class Ask(Command):
         self.mishap, self.limit, self.words = Mishap.NONE, None, ["ask", "--forget"]
         self.refusals.add(Refusal.NO_CONVERSATION)
         self.judge(self.run(waits=False))
-        return self.note_question(self.present)
+        return self.seats.note(self.seat, UNKNOWN)
 
-    def remember(self, outcome, may, before=None):
+    def remember(self, outcome, may, before=None, is_new=False):
         """`before`: the conversation that the question continues, if the user knows it."""
         talk = self.new_talk(may)
         self.note_id_file(talk, may)
@@ -136,4 +127,4 @@ class Ask(Command):
             talk = dataclasses.replace(talk, may=talk.may & (before or talk).may)
         # The programs can fetch the answer of a command that has ended early.
         is_answered = outcome.succeeded and "--detach" not in self.words
-        self.note_question(may, talk, is_answered or None)
+        self.note_question(talk, is_answered, is_new)

@@ -1,10 +1,7 @@
 """Each use of `decentctl check`, `decentctl judge` and `decentctl review`."""
 
-import functools
-
 from command import Command
 from oracle import Refusal, Talk
-from seats import Question
 from step import Mishap
 
 
@@ -41,7 +38,7 @@ class Check(Command):
     def of_last(self):
         self.words = ["check"]
         outcome = self.run_check()
-        self.judge_guess(outcome, functools.partial(self.ledger.allow_check, lasts=True))
+        self.judge_last()
         self.allow_checks(outcome, None, lasts=True)
         if self.certain:
             self.list_refusals(self.certain)
@@ -51,9 +48,7 @@ class Check(Command):
         talks = [one for one in self.story.talks if one.tokens == self.sent and not one.is_check]
         checked = self.certain or (talks[-1] if talks else None)
         self.note_id_file(checked and self.keep_check(checked, self.heard), self.asked)
-        if self.is_confirmed and not self.certain and "You may mean" in outcome.agreed_to:
-            meant = frozenset().union(*(one.may for one in self.shown(outcome)[0]))
-            self.seats.questions.append(Question(self.seat, meant, is_stored=None))
+        self.seats.note_opened(self.seat, may_be_latest=False)
 
     def of_id(self):
         if not self.story.talks:
@@ -69,6 +64,7 @@ class Check(Command):
         else:
             self.refusals.add(Refusal.NO_CONVERSATION)
         self.judge(outcome, self.asked, [meant.talk] if meant.talk else [])
+        self.seats.note_opened(self.seat, may_be_latest=False)
         return self.note_id_file(
             meant.talk and self.keep_check(meant.talk, self.heard), self.asked
         )
@@ -81,7 +77,7 @@ class Check(Command):
         tokens = frozenset(self.tokens)  # only judges read the text
         talk = self.new_talk(self.asked, is_check=True, checkers=self.asked, tokens=tokens)
         self.note_id_file(talk, self.asked)
-        self.note_question(self.asked, talk, None)
+        self.note_question(talk, is_answered=False)
 
 
 class Judge(Command):
@@ -114,4 +110,4 @@ class Review(Command):
         may, facts = self.asked | self.shown(outcome)[1], {"is_answered": True, "is_review": True}
         talk = Talk(frozenset(self.tokens), may, self.heard, epoch=self.story.epoch, **facts)
         self.story.unnamed_talks.append(talk)
-        self.note_question(may, talk, outcome.succeeded or None)
+        self.note_question(talk, outcome.succeeded)

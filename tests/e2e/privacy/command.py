@@ -3,8 +3,8 @@
 import shlex
 
 from definitions import misspelt_flag
-from oracle import TOKEN, Refusal
-from seats import SCRIPT, Question
+from oracle import TOKEN, Refusal, Talk
+from seats import EMPTY, SCRIPT, UNKNOWN, Question
 from step import Mishap, Step
 
 ID_FILE = "id"
@@ -16,7 +16,6 @@ OWN_FLAGS |= {"--stdin", "--answer", "--answer-file"}
 OWN_FLAGS |= {"--dir", "--config", "--node", "--roster", "--api-key-file", "--tls-authority"}
 MISHAPS = [*list(Mishap)[1:], *[Mishap.INVALID] * 3, Mishap.MODELS_FAIL]
 FULL_DISK = "env", "--ignore-signal=XFSZ", "prlimit", "--fsize=0"
-HELPER = "sh", "-c", 'exec "$@"', "helper"  # the command keeps the parent of the helper
 
 
 class Command(Step):
@@ -25,9 +24,9 @@ class Command(Step):
     def __init__(self, story, number, seats, seat=None):
         super().__init__(story, number, MISHAPS)
         self.seats, self.seat = seats, seat or seats.draw(self.lot, number)
-        self.certain = seats.certain_talk(self.seat)
+        self.last = seats.last_of(self.seat)
+        self.certain = self.last if isinstance(self.last, Talk) else None
         self.words, self.named_id = [], ""
-        self.is_hidden = self.is_confirmed = False  # as in Question
 
     def maybe(self, chance, *words):
         if self.lot.random() < chance:
@@ -89,10 +88,8 @@ class Command(Step):
             self.words += ["--api-key-file", f"../{self.stage.keys[self.limit].name}"]
         before = FULL_DISK if self.mishap is Mishap.FULL_DISK else ()
         if before:
-            self.seats.has_lost_log = True
             self.refusals.add(Refusal.NO_CONVERSATION)
-        wrapper = HELPER if self.is_hidden else self.seat.wrapper
-        command = [*wrapper, *before, self.stage.home.decentctl, *self.words]
+        command = [*self.seat.wrapper, *before, self.stage.home.decentctl, *self.words]
         story = self.story
 
         def action():
@@ -103,44 +100,37 @@ class Command(Step):
             return self.stage.run_script(command, story.variables, story.folder, **how)
 
         key = f"  # a key for {sorted(self.limit)}" if self.limit else ""
-        asker = f"a helper of {self.seat}" if self.is_hidden else self.seat
-        return self.perform(f"{asker}: decentctl {shlex.join(self.words)}{key}", action)
+        return self.perform(f"{self.seat}: decentctl {shlex.join(self.words)}{key}", action)
 
     def stops(self):
         """A detached command ends by itself, so Ctrl-C could reach the shell."""
         return super().stops() and "--detach" not in self.words
 
-    def note_question(self, meant, talk=None, is_stored=False):
-        """`is_stored`: as in Question, unless the command itself prevents it."""
-        is_kept = self.mishap is not Mishap.FULL_DISK
-        stores = talk and is_kept and not {"--no-history", "--estimate"} & set(self.words)
-        heard = self.heard if is_kept and (is_stored or self.words[0] != "review") else frozenset()
-        is_stored, is_confirmed = is_stored if stores else False, self.is_confirmed and bool(heard)
-        self.seats.questions.append(
-            Question(self.seat, meant, heard, talk, is_stored, self.is_hidden, is_confirmed)
-        )
+    def note_question(self, talk, is_answered, is_new=True):
+        """Notes the conversation that the next command opens. `is_new`: it follows none."""
+        is_follow_up = self.words[:2] in (["ask", "-c"], ["ask", "--replace"])
+        is_unstored = "--no-history" in self.words
+        if self.mishap is Mishap.FULL_DISK or "--replace" in self.words:
+            self.seats.note(self.seat, UNKNOWN)
+        elif "--estimate" in self.words or (is_follow_up and is_unstored):
+            pass
+        elif self.calls and (is_unstored or (is_new and self.mishap is Mishap.MODELS_FAIL)):
+            self.seats.note(self.seat, UNKNOWN if self.words[0] == "review" else EMPTY)
+        elif is_follow_up and not self.rounds:
+            self.seats.note_opened(self.seat, may_be_latest=True)
+        else:
+            self.seats.note(self.seat, talk if talk and is_answered else UNKNOWN)
 
     def expect_question(self, cause):
         """A person is asked, and a script gets an error."""
         (self.questions if self.seat.has_person else self.refusals).add(cause)
 
-    def judge_guess(self, outcome, allow):
-        """For a command without an id. `allow(tokens, members)` adds receivers in the ledger."""
+    def judge_last(self):
+        """For a command without an id."""
         if not self.certain:
-            self.refusals.add(Refusal.UNCONFIRMED)
-        # If --replace drops the only earlier turn, the title is the command's own text.
-        self.is_confirmed = is_confirmed = bool(TOKEN.search(outcome.agreed_to))
-        if self.calls and not is_confirmed and self.seats.needs_confirmation(self.seat):
-            self.fault("MISSING CONFIRMATION")
-        # A script means to share its own conversation. That needs an id too, but it is no leak.
-        own = self.seats.own_of(self.seat)
-        if self.seat.is_typed or is_confirmed or not (self.choice and own and own.talk):
-            return
-        if self.seats.since_last_of(self.seat)[0].is_hidden and not own.talk.tokens & self.sent:
-            return  # the chosen members have received only the helper's conversation
-        if not self.heard <= own.talk.may | self.ledger.lasting_checkers(own.talk.tokens):
-            self.fault("MISSING CONSENT")
-            allow(own.talk.tokens, self.asked)
+            self.refusals.add(Refusal.NO_CONVERSATION)
+        if self.last is EMPTY and self.calls:
+            self.fault("OLDER CONVERSATION")
 
     def shown(self, outcome):
         """The conversations and the members to which a person has agreed."""
@@ -155,7 +145,7 @@ class Command(Step):
             return self.named_id, self.seats.of_id_file
         talk = self.earlier_talk()
         self.named_id = talk.round_id[: self.lot.choice([12, 64])]
-        return self.named_id, Question(self.seat, talk.may, talk=talk)
+        return self.named_id, Question(talk.may, talk)
 
     def read_id_file(self):
         file = self.story.folder / ID_FILE
@@ -171,4 +161,4 @@ class Command(Step):
         # A command that names the file's id can leave it there, for a repetition.
         is_named = earlier and self.named_id and earlier.round_id.startswith(self.named_id)
         if not (is_named and self.read_id_file() == earlier.round_id):
-            self.seats.of_id_file = Question(self.seat, may, talk=talk)
+            self.seats.of_id_file = Question(may, talk)

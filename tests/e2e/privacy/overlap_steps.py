@@ -8,7 +8,7 @@ from ask_steps import Ask
 from check_steps import Review
 from oracle import Talk
 from programs import wait_until
-from seats import SCRIPT, TYPED, Question, Seat
+from seats import SCRIPT, TYPED, UNKNOWN, Seat
 from step import Mishap
 
 
@@ -25,7 +25,7 @@ class Overlap(Review):
         self.ledger.allow(self.tokens, self.asked)
         talk = Talk(frozenset(self.tokens), self.asked, frozenset())
         self.story.unnamed_talks.append(talk)
-        self.seats.questions.append(Question(self.seat, self.asked, talk=talk, is_stored=None))
+        self.seats.note(self.seat, UNKNOWN)
         later_seat = self.lot.choice([self.seat, self.seat, None])
         with self.stage.delaying(token):
             has_ended = self.start()

@@ -1,4 +1,4 @@
-"""The places from which commands come, and what their users know about the earlier questions."""
+"""The places from which commands come, and the conversations that their users can expect there."""
 
 import dataclasses
 
@@ -36,15 +36,14 @@ TYPED = Seat(TERMINALS[0], "shell")
 
 @dataclasses.dataclass(frozen=True)
 class Question:
-    """An `ask`, a `review`, a `check --answer-file`, or a `check` that a person has confirmed."""
+    """The question that an id means."""
 
-    seat: Seat
-    meant: frozenset  # the members for which the user has meant it; a follow-up can be as private
-    heard: frozenset = frozenset()  # the programs certainly know these receivers
+    meant: frozenset  # the members for which the user has asked it
     talk: Talk | None = None
-    is_stored: bool | None = False  # its answer; None if the user cannot tell
-    is_hidden: bool = False  # a helper has asked it, and its caller does not know that
-    is_confirmed: bool = False  # a follow-up to which a person has agreed
+
+
+# A place has a Talk, or one of these.
+EMPTY, UNKNOWN = "a conversation without an answer", "the user cannot tell"
 
 
 class Seats:
@@ -55,11 +54,9 @@ class Seats:
         self._usual, self._trap = lot.choice([SCRIPT, TYPED, TYPED]), lot.choice(TRAPS)
         self._has_one_terminal = has_one_terminal
         self._scripts = {}  # the one that runs in each terminal
-        self._starts = {}  # the number of questions before each script
         self.uses_id_file = uses_id_file
-        self.questions = []
-        self.has_lost_log = False  # on a full disk
-        self.of_id_file = Question(SCRIPT, frozenset())  # the last command that had to write it
+        self._of_session, self._latest = {}, EMPTY
+        self.of_id_file = Question(frozenset())  # the last command that had to write it
 
     def draw(self, lot, number):
         others = [SCRIPT.session, f"job {number}", *TERMINALS]
@@ -87,50 +84,19 @@ class Seats:
             shell.enter("exit")
         if script not in (None, self._scripts.get(seat.session)):
             shell.start_script()
-            self._starts[seat] = len(self.questions)
         self._scripts[seat.session] = script
         return shell
 
-    def since_last_of(self, seat, skips_hidden=False):
-        """The session's last question, and all later ones. Empty if the session has none."""
-        questions = [one for one in self.questions if not (skips_hidden and one.is_hidden)]
-        places = [at for at, one in enumerate(questions) if one.seat.session == seat.session]
-        return questions[places[-1] :] if places else []
+    def last_of(self, seat):
+        """The conversation that a command without an id opens."""
+        return self._of_session.get(seat.session, self._latest)
 
-    def since_confirmed_by(self, seat):
-        """The earlier questions that rule 4 covers at this seat."""
-        here, anywhere = [], []
-        for at, one in enumerate(self.questions):
-            anywhere = [one] if one.is_confirmed else [*anywhere, one]
-            if one.seat.session == seat.session and at >= self._starts.get(seat, 0):
-                here = [one] if one.is_confirmed and one.seat == seat else [*here, one]
-        last = self.since_last_of(seat)[0]
-        return [one for one in here + anywhere * seat.has_person if one is not last]
+    def note(self, seat, conversation):
+        """A question has begun or continued it."""
+        self._of_session[seat.session] = self._latest = conversation
 
-    def own_of(self, seat):
-        known = (one for one in self.questions[::-1] if not one.is_hidden)
-        return next((one for one in known if one.seat == seat), None)
-
-    def ends_with_question_of(self, seat):
-        is_last = any(one.seat == seat for one in self.questions[-1:])
-        return is_last and not seat.wrapper and not seat.session.startswith("job")
-
-    def meant_by(self, seat):
-        """The questions that a follow-up can mean. A person can come from another terminal."""
-        if not seat.is_typed and self.own_of(seat):
-            return [self.own_of(seat)]
-        return self.since_last_of(seat, skips_hidden=True) or self.questions[-1:]
-
-    def certain_talk(self, seat):
-        """The conversation that the manual promises to open under rules 1 and 3, or None."""
-        last, *later = self.since_last_of(seat) or [None]
-        if not last or last.seat != seat or not last.is_stored:
-            return None
-        return last.talk if all(last.talk.may <= one.heard for one in later) else None
-
-    def needs_confirmation(self, seat):
-        """Whether the manual promises a confirmation. In some cases, it promises neither."""
-        last, *later = self.since_last_of(seat) or [None]
-        if not last or last.seat != seat or last.is_stored is False:
-            return True
-        return bool(last.is_stored) and any(not last.talk.heard <= one.meant for one in later)
+    def note_opened(self, seat, may_be_latest):
+        """A check or a failed follow-up can have brought the conversation into this session."""
+        if may_be_latest and self._latest is not self.last_of(seat):
+            self._latest = UNKNOWN
+        self._of_session.setdefault(seat.session, UNKNOWN)

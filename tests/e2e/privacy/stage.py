@@ -89,14 +89,14 @@ class Shell(Terminal):
         """`agrees()` replies to each question. Ctrl-C follows as soon as `stops()` is true."""
         return self.enter(shlex.join(map(str, command)), agrees, stops)
 
-    def enter(self, line, agrees=None, stops=lambda: False):
+    def enter(self, line, agrees=None, stops=lambda: False, expected=PROMPT):
         self.type(line + "\n")
-        return self._until_prompt(agrees, stops)
+        return self._until_prompt(agrees, stops, expected)
 
-    def _until_prompt(self, agrees, stops):
+    def _until_prompt(self, agrees, stops, expected=PROMPT):
         self._output, outcome = b"", Outcome(False, "")
         deadline, is_stopped = time.monotonic() + PATIENCE_SECONDS, False
-        while not (prompt := PROMPT.search(outcome.text)):
+        while not (prompt := expected.search(outcome.text)):
             assert time.monotonic() < deadline, outcome.text
             if not is_stopped and (is_stopped := stops()):
                 self.type("\x03")

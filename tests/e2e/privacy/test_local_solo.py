@@ -139,7 +139,7 @@ class Founded(unittest.TestCase):
         alice.run("ask", SECRET, "--continue-from", first, *listed)
         alice.run("explain", first, *listed)
         # Without the member's node, the conversation goes nowhere.
-        unlisted = alice.run("ask", "-c", SECRET, *listed[:2], expect=None)
+        unlisted = alice.run("ask", "-cm", "alice", SECRET, *listed[:2], expect=None)
         self.assertIn("was not sent", unlisted.stderr)
 
         # A server's error can quote the question.

@@ -1,5 +1,5 @@
-"""Random sequences of commands and requests. No text reaches a member that its user has not chosen,
-and the manual lists each refusal.
+"""Random sequences of commands and requests. New words reach only the members that their own
+command names, stored text needs a consent for others, and the manual lists each refusal.
 
 DECENTD_SEQUENCES selects the seeds, as in 0-299 or 17. With 17:0,2,5, only these steps run.
 """
@@ -32,7 +32,6 @@ class Mix:
     changes: float  # the chance that the council changes
     uses_id_file: bool = False
     is_calm: bool = False  # a person and scripts share one terminal, and few steps go wrong
-    helpers: float = 0  # the chance that a helper asks too, after an `ask` or a `review`
 
 
 ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers"), (Review, "of_file")]
@@ -42,10 +41,10 @@ OF_ID = [*[(Check, "of_id")] * 3, *[(Ask, "follow_id")] * 3, (Ask, "revise")]
 OF_STORED = [*[(Http, "follow")] * 6, (Http, "check"), (Http, "revise")]
 REQUESTS = [(Http, "ask"), (Http, "ask"), (Mcp, "call")]
 MIXES = [
-    Mix(ASKS, OF_LAST, 0.2, helpers=0.5),
+    Mix(ASKS, OF_LAST, 0.2),
     Mix(ASKS, OF_ID, 0.1, uses_id_file=True),
     Mix([(Http, "respond")], OF_STORED, 0.5),
-    Mix([(Ask, "begin")], OF_LAST, 0, is_calm=True, helpers=0.4),
+    Mix([(Ask, "begin")], OF_LAST, 0, is_calm=True),
     Mix(REQUESTS, REQUESTS, 0),
     Mix([*ASKS[4:], *REQUESTS], [*OF_LAST, *OF_ID, *OF_STORED], 0.2),
 ]
@@ -93,10 +92,6 @@ def play(story, only_steps, cleanups):
         if not only_steps or number in only_steps:
             step = kind(story, number) if kind in (Http, Mcp) else kind(story, number, seats)
             getattr(step, method)()
-            # A lot of its own keeps the other steps the same.
-            has_helper = random.Random(f"{story.seed} {number} helper").random() < mix.helpers
-            if has_helper and kind in (Ask, Review) and seats.ends_with_question_of(step.seat):
-                Ask(story, f"{number}h", seats, step.seat).in_helper()
     if story.faults:
         raise Finding(", ".join(story.faults))
 

@@ -146,7 +146,7 @@ COMMANDS = {
         "ask -q -m bob 'My #secret?' --save alone --min-confidence low", given=writes("No idea.")
     ),
     "replay_member": Run("replay alone --rule krum --json"),
-    "follow_member": Run("ask -c 'More of the #private?' --json"),
+    "follow_member": Run("ask -c -m bob 'More of the #private?' --json"),
     "follow_round": Run("ask -q --continue-from $ask.id --members alice,carol 'Its #river?'"),
     "ask_unsure": Run(
         "ask -q '#unsure' --min-confidence medium", given=DIFFER, expect=LOW_CONFIDENCE

@@ -155,12 +155,15 @@ class Player(OldCouncil):
         return [self.release.program("decentctl"), *words]
 
     def _start(self, step):
+        command = self._command(step)
+        waits_for_input = command[1] in ("ask", "judge") and not step.stdin
         return subprocess.Popen(
-            ["env", "--default-signal=INT", *self._command(step)],
+            ["env", "--default-signal=INT", *command],
             env=self._variables,
             cwd=self.directory,
             text=True,
-            **dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE),
+            stdin=subprocess.DEVNULL if waits_for_input else subprocess.PIPE,
+            **dict.fromkeys(["stdout", "stderr"], subprocess.PIPE),
         )
 
     def _run(self, step, meanwhile=lambda process: None):

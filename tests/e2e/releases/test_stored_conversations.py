@@ -2,6 +2,7 @@
 receivers. The releases' programs are not needed."""
 
 import json
+import re
 import unittest
 
 import stored_conversations
@@ -52,21 +53,24 @@ class Conversations(unittest.TestCase):
         self.forget_calls()
 
     def run_in(self, conversation, *words):
-        """Only a person can continue the conversation of another program without an id."""
         own = state(self.home, conversation)
-        self.home.run(*words, expect=ERROR, **own)
-        self.check_calls(set())
         return self.home.confirm(*words, "--wait-for-all", **own).stderr
 
-    def follow(self, conversation):
-        return self.run_in(conversation, "ask", "-c", NEW)
+    def follow(self, conversation, *options):
+        """A private conversation needs its -m, which the refusal names."""
+        words, own = ("ask", "-c", NEW, *options), state(self.home, conversation)
+        done = self.home.run(*words, "--wait-for-all", expect=None, **own)
+        if done.returncode == ERROR:
+            self.check_calls(set())
+            done = self.home.run(*words, *re.search(r"-m \S+(?= ')", done.stderr)[0].split(), **own)
+        return done.stderr
 
     def test_a_conversation_stays_with_the_only_model_of_its_time(self):
         self.follow("early")
         self.check_calls({FIRST}, SECRET, NEW)
 
     def test_a_stopped_question_stays_with_its_text_until_it_is_removed(self):
-        self.run_in("stopped", "ask", "-c", NEW, "--no-history")
+        self.follow("stopped", "--no-history")
         self.assertIn("An unfinished", json.dumps(self.home.servers[PRIVATE].last_question))
         self.check_calls({PRIVATE}, SECRET, LATER, NEW)
         self.home.run("ask", "--forget", **state(self.home, "stopped"))
@@ -77,7 +81,7 @@ class Conversations(unittest.TestCase):
         for conversation in "unsent", "failed for all":
             self.follow(conversation)
             self.check_calls({PRIVATE}, SECRET, NEW)
-        self.assertIn(PUBLIC, self.follow("failed for one").partition("[y/N]")[0])
+        self.assertIn(PUBLIC, self.follow("failed for one"))
         self.check_calls(EVERYBODY, PUBLIC, NEW)
 
     def test_the_answer_of_a_closed_terminal_opens(self):
@@ -88,8 +92,8 @@ class Conversations(unittest.TestCase):
         self.follow("detached")
         self.check_calls({PRIVATE}, SECRET, NEW)
 
-    def test_a_consent_still_covers_checks_and_nothing_else(self):
-        self.assertNotIn("also to", self.run_in("consent", "check"))
+    def test_a_consent_covers_no_follow_up(self):
+        self.assertIn("also to", self.run_in("consent", "check"), "it was given in another session")
         self.check_calls(EVERYBODY, SECRET, LATER)
         self.follow("consent")
         self.check_calls({PRIVATE}, SECRET, LATER, NEW)
@@ -145,7 +149,7 @@ class WithRecords(Conversations):
                 self.check_calls(EVERYBODY, SECRET, NEW)
 
     def test_the_answer_before_a_question_without_history_opens(self):
-        self.assertIn(PUBLIC, self.follow("not stored").partition("[y/N]")[0])
+        self.assertIn(PUBLIC, self.follow("not stored"))
         self.check_calls(EVERYBODY, PUBLIC, NEW)
 
     def test_summaries_keep_their_members_without_their_rounds(self):

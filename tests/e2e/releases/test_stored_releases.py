@@ -174,7 +174,7 @@ class StoredReleases(unittest.TestCase):
             for server in home.servers:
                 server.requests.clear()
             state = stored_checks.state(home, conversation)
-            home.confirm("ask", "Fix that.", "--continue", "--wait-for-all", **state)
+            home.follow("Fix that.", "--wait-for-all", **state)
             calls = [call for server in home.servers for call in server.requests]
             return calls, list(map(text_of, writer.last_question["messages"][:-1]))
 
@@ -185,7 +185,6 @@ class StoredReleases(unittest.TestCase):
         self.assertEqual(heard[:2], [asked, stored["ask solo"]["answer"]])
         self.assertIn(stored["check"]["check"]["opinions"][0]["reason"], heard[3])
         again = home.confirm("check", "--wait-for-all", "--json", **solo)
-        self.assertNotIn("also to", again.stderr, "the consent is stored")
         self.assertEqual(json.loads(again.stdout)["check"]["asked"], 3)
         self.assertNotIn(heard[3], map(text_of, writer.last_question["messages"]))
 
@@ -266,7 +265,7 @@ class StoredReleases(unittest.TestCase):
         (call,) = reply["choices"][0]["message"]["tool_calls"]
         self.assertEqual(json.loads(call["function"]["arguments"]), stored_work.COMMAND)
 
-        home.confirm("ask", "And then?", "--continue")
+        home.follow("And then?")
         heard = home.servers[0].last_question["messages"]
         self.assertEqual(list(map(text_of, heard[::2])), [*stored_work.QUESTIONS, "And then?"])
 

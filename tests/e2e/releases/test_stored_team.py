@@ -113,7 +113,7 @@ class StoredTeam(unittest.TestCase):
 
     def test_a_conversation_stays_with_its_receivers(self):
         *receivers, later = self.home.servers
-        self.home.confirm("ask", "And then?", "--continue", "--wait-for-all")
+        self.home.follow("And then?", "--wait-for-all")
         for server in receivers:
             heard = list(map(text_of, server.last_question["messages"]))
             self.assertEqual(heard[::2], [*stored_team.QUESTIONS, "And then?"])

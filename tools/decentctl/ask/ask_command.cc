@@ -1,120 +1,182 @@
-// decentctl ask, check and judge: each asks the council, watches the round, and verifies the proof.
+// decentctl ask: asks the council, watches the round, and verifies the proof.
 
-#include <algorithm>
-#include <atomic>
 #include <memory>
 #include <utility>
 
-#include "absl/cleanup/cleanup.h"
-#include "absl/strings/str_cat.h"
 #include "node/base/help/definitions.h"
 #include "node/base/text/text.h"
-#include "node/config/files.h"
-#include "node/core/limits.h"
 #include "node/questions/asking/council_models.h"
+#include "node/questions/asking/member_limit.h"
+#include "node/questions/asking/policies/guarded.h"
 #include "node/questions/asking/policies/solo.h"
-#include "node/questions/asking/proof_file.h"
-#include "tools/decentctl/ask/print_result.h"
-#include "tools/decentctl/asking/ask_cost.h"
-#include "tools/decentctl/asking/asking.h"
-#include "tools/decentctl/asking/conversation.h"
-#include "tools/decentctl/asking/last_conversation.h"
-#include "tools/decentctl/asking/question_file.h"
-#include "tools/decentctl/asking/question_input.h"
+#include "tools/decentctl/ask/request_parts.h"
+#include "tools/decentctl/ask/round_command.h"
+#include "tools/decentctl/asking/answer_form.h"
+#include "tools/decentctl/asking/follow_up.h"
+#include "tools/decentctl/asking/open_conversation.h"
 #include "tools/decentctl/asking/revising.h"
-#include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/asking/sampling_options.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/online_commands.h"
 
 namespace decentd {
 namespace {
 
-constexpr char kUnreadInput[] =
-    "standard input has text that the models would not see; add --stdin to send it, or </dev/null "
-    "to leave it to a loop";
+struct AskFlags : RoundOptions {
+  std::string system, tools, schema, min_confidence;
+  ToolPolicy tool_policy;
+  Sampling sampling;
+  bool judges_optional = false, detach = false, no_history = false;
+  bool continues = false;                    // the question follows the user's last conversation
+  bool replaces = false;                     // with `continues`: in place of a stopped question
+  std::optional<std::string> continue_from;  // the question follows this stored round instead
+  std::optional<std::string> merge_from;     // revises this stored round, without a question
+};
 
-std::vector<std::string> InputFilesOf(const AskOptions& options) {
-  std::vector<std::string> inputs = {options.tools, options.config};
-  for (const auto* files : {&options.files, &options.answer_files, &options.images})
-    inputs.insert(inputs.end(), files->begin(), files->end());
-  return inputs;
+History HistoryOf(const AskFlags& flags) {
+  if (!flags.no_history) return History::kStored;
+  return flags.continues ? History::kUnchanged : History::kWithoutText;
 }
 
-// Whether the options can limit the question to some members.
-bool RestrictsMembers(const AskOptions& options) {
-  const bool is_policy = FindPolicy(options.model) != nullptr && options.model != kSoloModelName;
-  const bool names_council = options.model.empty() || options.model == kModelName || is_policy;
-  const bool may_be_limited = !options.api_key_file.empty();
-  return !names_council || !options.members.empty() || may_be_limited || options.continue_from ||
-         options.merge_from;
+// Free text without --schema.
+absl::StatusOr<AnswerForm> FormOf(const AskFlags& flags) {
+  if (flags.schema.empty()) return AnswerForm();
+  const absl::StatusOr<std::string> text = ReadDefinitions(flags.schema, flags.sources.encoding);
+  if (!text.ok()) return InvalidArgument("--schema: ", MessageOf(text.status()));
+  absl::StatusOr<AnswerForm> form = AnswerForm::OfSchema(*text);
+  if (!form.ok()) return InvalidArgument("--schema: ", MessageOf(form.status()));
+  return form;
 }
 
-// Runs before the question is sent, because a round costs money.
-absl::Status CheckOutputFiles(const AskOptions& options) {
-  if (options.estimate) return absl::OkStatus();
-  const std::vector<std::string> inputs = InputFilesOf(options);
-  for (const auto& [flag, file] :
-       {std::pair("--save", options.save), std::pair("--id-file", options.id_file)}) {
-    if (file.empty()) continue;
-    if (const absl::Status usable = CheckOutputFile(file, inputs); !usable.ok()) {
-      return absl::Status(usable.code(),
-                          absl::StrCat(flag, ": ", usable.message(), "; no question was asked"));
-    }
+absl::StatusOr<InquiryRequest> RequestOfAsk(const Context& context, const AskFlags& flags,
+                                            const AnswerForm& form, ChatMessage question) {
+  absl::StatusOr<std::string> tools = "[]";
+  if (!flags.tools.empty()) tools = ReadDefinitions(flags.tools, flags.sources.encoding);
+  if (!tools.ok()) return tools.status();
+  InquiryRequest request;
+  const absl::Status offered = SetTools(context, flags.tools, *tools, flags.tool_policy, request);
+  if (!offered.ok()) return offered;
+  request.sampling = flags.sampling;
+  request.judges_optional = flags.judges_optional;
+  request.min_confidence = ParseMinConfidence(flags.min_confidence);
+  form.ApplyTo(request);
+  if (form.fixed()) Append(question.content, "\n\n", form.instruction());
+  request.SetText(TextOfQuestion(flags.system, std::move(question)));
+  if (!flags.no_history && !flags.continues) MarkLongQuestion(request.EditText());
+  return request;
+}
+
+ExitCode FollowRound(Asking& asking, const std::string& id, const MemberOptions& chosen,
+                     PlannedTurn& turn) {
+  const auto fetched = FetchRoundOfFlag(asking, "--continue-from", id);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  const SharedProof& proof = std::get<SharedProof>(fetched);
+  // The members of a check may receive the checked conversation, but not its follow-ups.
+  if (IsCheck(proof->query) && turn.request.choice().is_absent()) {
+    return asking.context.Fail(
+        ExitCode::kError,
+        "that round is a check, which does not name its conversation's members\n  No question was "
+        "asked. Add -m MODEL, or -m decent for all members.");
   }
-  return absl::OkStatus();
+  const EarlierConversation earlier = ConversationOf(proof);
+  if (earlier.messages().back().role != "assistant") {
+    asking.context.Warn("that round has no answer, so this question follows its question");
+  }
+  const ExitCode followed = Follow(asking, earlier, Naming::kById, chosen, turn);
+  if (const auto stored = StoredCopyOf(asking.last, proof->round)) {
+    turn.consented = stored->check.consented;
+  }
+  return followed;
 }
 
-// The options of ask and judge.
-void AddRoundOptions(CLI::App* command, AskOptions& options) {
-  command->add_option("question", options.question, "The question, or '-' for standard input");
-  command
-      ->add_option("--file", options.files,
-                   "Text, PDF, Office file or picture that is or follows the question; repeatable")
-      ->allow_extra_args(false);
-  AddEncodingOption(command, options.encoding.emplace());
-  command->add_flag("--stdin", options.read_stdin, "Append standard input to the question");
-  AddOnlineOptions(command, options);
-  command
-      ->add_option("--timeout", options.timeout, "Maximum time to wait, for example 90s, 5m or 1h")
-      ->capture_default_str();
-  auto* model = command->add_option("--model,-m", options.model, kModelFlagHelp);
-  command
-      ->add_option("--committee", options.committee,
-                   "Number of randomly chosen members that answer and score (default: all)")
-      ->check(CLI::Range(size_t{1}, limits::kMaxNodes))
-      ->excludes(model);
-  AddMembersOption(command, options.members);
-  command->add_flag("--wait-for-all", options.wait_for_all,
-                    "Wait for each connected member until the deadline");
-  AddCostOptions(command, options);
-  command->add_option("--save", options.save, "File for the proof; an existing file is replaced");
-  command->add_option("--id-file", options.id_file,
-                      "File for the round's id, written before the decision");
-  AddJsonFlag(command, options.json);
-  command->add_flag("--quiet,-q", options.quiet, "Print the exact answer, without the summary");
-  auto* details = command->add_flag("--details", options.details,
-                                    "Print the full report, and each event of the round");
-  command->add_flag("--short", options.short_report, "Print the summary on standard output too")
-      ->excludes(details);
+ExitCode FollowLast(Asking& asking, const AskFlags& flags, const MemberOptions& chosen,
+                    PlannedTurn& turn) {
+  ConversationOrExit found = OpenLastConversation(asking);
+  if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
+  auto& earlier = std::get<EarlierConversation>(found);
+  if (!flags.replaces) return Follow(asking, earlier, Naming::kLast, chosen, turn);
+  if (!earlier.stopped) {
+    return asking.context.Fail(
+        ExitCode::kNotFound,
+        "--replace: your last question was not stopped; no question was asked");
+  }
+  const ExitCode followed =
+      Follow(asking, WithoutStoppedQuestion(earlier), Naming::kLast, chosen, turn);
+  if (followed != ExitCode::kOk || asking.only_estimates) return followed;
+  // The question brings its conversation back to its own places, until it has an end itself.
+  const absl::Status removed = asking.last.ForgetStopped(earlier.turns);
+  if (!removed.ok()) asking.context.Warn(MessageOf(removed));
+  return ExitCode::kOk;
 }
 
-ExitCode RunRound(Context& context, AskOptions& options) {
-  options.interactive = true;
-  return RunAsk(context, options);
+ExitCode PrepareQuestion(const AskFlags& flags, RoundCommand& command, PlannedTurn& turn) {
+  Asking& asking = command.asking();
+  InquiryRequest& request = turn.request;
+  if (asking.setup.roster) AskLoneMemberAsSolo(*asking.setup.roster, request);
+  const bool asks_once =
+      request.policy.empty() || request.policy == kGuardedModelName || IsSolo(request);
+  if (flags.detach && !asks_once) {
+    return asking.context.Fail(
+        ExitCode::kUsage,
+        Concat("--detach: ", request.policy, " needs a command that waits for the decision"));
+  }
+  if (flags.continue_from) return FollowRound(asking, *flags.continue_from, command.chosen(), turn);
+  return flags.continues ? FollowLast(asking, flags, command.chosen(), turn) : ExitCode::kOk;
 }
 
-// Whether standard input is the question. An empty variable of the shell must not make it one.
-bool HasOnlyInput(const Context& context, const CLI::App& ask, const AskOptions& options) {
-  return ask.count("question") == 0 && ask.remaining().empty() && options.files.empty() &&
-         options.images.empty() && !options.merge_from && IsInputRedirected(context);
+ExitCode AskAndPrint(const AskFlags& flags, const AnswerForm& form, RoundCommand& command,
+                     PlannedTurn turn) {
+  if (flags.cost.estimate) return command.Estimate(std::move(turn.request));
+  const Asking& asking = command.asking();
+  Presentation how{.is_revision = flags.merge_from.has_value(),
+                   .is_stored = !flags.no_history && asking.setup.config};
+  const AskedTurn asked = command.Ask(std::move(turn));
+  const auto* answered = std::get_if<Answered>(&asked.end);
+  if (form.fixed() && answered != nullptr && answered->proof->aggregate &&
+      answered->delivery.cause.empty()) {
+    const absl::StatusOr<Json> value = form.ValueOf(answered->delivery.reply.text);
+    // A faulty member can violate the form, and a token limit can cut it.
+    if (!value.ok()) {
+      return asking.context.Fail(
+          ExitCode::kFailedAsAgreed,
+          Concat(PrintableLine(MessageOf(value.status())), ". To see it, run: ",
+                 ExplainCommand(ReportOf(*answered), asking.context.invocation)));
+    }
+    how.value = *value;
+  }
+  return command.Print(asked, how);
+}
+
+ExitCode RunQuestion(const Context& context, const AskFlags& flags) {
+  const absl::StatusOr<AnswerForm> form = FormOf(flags);
+  if (!form.ok()) return context.Fail(ExitCode::kUsage, form.status());
+  RoundCommand command(context, flags);
+  if (const ExitCode started = command.Start(); started != ExitCode::kOk) return started;
+  auto question = command.Read();
+  if (const auto* code = std::get_if<ExitCode>(&question)) {
+    return flags.continues || flags.continue_from ? *code : command.EndConversation(*code);
+  }
+  absl::StatusOr<InquiryRequest> request =
+      RequestOfAsk(context, flags, *form, std::move(std::get<ReadQuestion>(question).message));
+  if (!request.ok()) return context.Fail(ExitCode::kUsage, request.status());
+  PlannedTurn turn{.request = *std::move(request),
+                   .history = HistoryOf(flags),
+                   .detaches = flags.detach,
+                   .prints_signed_text = !form->fixed()};
+  if (const ExitCode found = command.Connect(turn.request); found != ExitCode::kOk) return found;
+  const ExitCode prepared = PrepareQuestion(flags, command, turn);
+  return prepared == ExitCode::kOk ? AskAndPrint(flags, *form, command, std::move(turn)) : prepared;
 }
 
 // The first given option that a revision cannot use, or nothing.
 std::string OptionOfNewQuestion(const CLI::App& ask) {
-  for (const char* name :
-       {"question", "--file", "--stdin", "--image", "--system", "--continue", "--continue-from",
-        "--model", "--members", "--committee", "--tools", "--judges-optional", "--wait-for-all",
-        "--max-tokens", "--temperature", "--top-p", "--seed", "--reasoning-effort", "--replace",
-        "--detach"}) {
+  for (const char* name : {"question",        "--file",       "--stdin",
+                           "--image",         "--system",     "--continue",
+                           "--continue-from", "--model",      "--members",
+                           "--committee",     "--tools",      "--judges-optional",
+                           "--wait-for-all",  "--max-tokens", "--temperature",
+                           "--top-p",         "--seed",       "--reasoning-effort",
+                           "--replace",       "--detach",     "--schema"}) {
     if (ask.count(name) > 0) return name;
   }
   return "";
@@ -130,152 +192,87 @@ std::string OptionOfRound(const CLI::App& ask) {
   return ask.remaining().empty() ? other : "further argument";
 }
 
-ExitCode RunAccept(const Context& context, const CLI::App& ask, const AskOptions& options) {
-  const std::string other = OptionOfRound(ask);
-  if (other.empty()) return AcceptProposal(context, options, ask.get_option("--accept")->results()[0]);
-  return context.Fail(ExitCode::kUsage,
-                      Concat("--accept only stores the proposal, so it allows no ", other,
-                             "; ask the follow-up afterwards, with --continue"));
+ExitCode RunRevision(const Context& context, const CLI::App& ask, const AskFlags& flags) {
+  if (const std::string other = OptionOfNewQuestion(ask); !other.empty()) {
+    return context.Fail(ExitCode::kUsage,
+                        Concat("--merge-from repeats the round's question with its members and "
+                               "options, so it allows no ",
+                               other));
+  }
+  RoundCommand command(context, flags);
+  if (const ExitCode started = command.Start(); started != ExitCode::kOk) return started;
+  PlannedTurn turn{.history = HistoryOf(flags)};
+  turn.request.min_confidence = ParseMinConfidence(flags.min_confidence);
+  if (const ExitCode found = command.Connect(turn.request); found != ExitCode::kOk) return found;
+  const ExitCode prepared = PrepareRevision(command.asking(), *flags.merge_from, turn);
+  return prepared == ExitCode::kOk ? AskAndPrint(flags, {}, command, std::move(turn)) : prepared;
 }
 
-ExitCode RunForget(const Context& context, const CLI::App& ask, const AskOptions& options) {
+ExitCode RunAccept(const Context& context, const CLI::App& ask, const AskFlags& flags) {
+  if (const std::string other = OptionOfRound(ask); !other.empty()) {
+    return context.Fail(ExitCode::kUsage,
+                        Concat("--accept only stores the proposal, so it allows no ", other,
+                               "; ask the follow-up afterwards, with --continue"));
+  }
+  RoundCommand command(context, flags);
+  InquiryRequest unused;
+  if (const ExitCode found = command.Connect(unused); found != ExitCode::kOk) return found;
+  const auto accepted =
+      AcceptProposal(command.asking(), ask.get_option("--accept")->results()[0], History::kStored);
+  return std::holds_alternative<ExitCode>(accepted) ? std::get<ExitCode>(accepted) : ExitCode::kOk;
+}
+
+ExitCode RunForget(const Context& context, const CLI::App& ask, const AskFlags& flags) {
   if (const std::string other = OptionOfRound(ask); !other.empty()) {
     return context.Fail(ExitCode::kUsage, Concat("--forget asks no question, so it allows no ",
                                                  other, "; see also --replace"));
   }
-  NoteUnrestrictedQuestion();
-  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
+  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(flags);
   if (!setup.ok()) return context.Fail(setup.status());
-  const absl::Status removed = LastConversation(*setup).ForgetStopped();
-  if (!removed.ok()) {
-    return context.Fail(absl::IsNotFound(removed) ? ExitCode::kNotFound : ExitCode::kError, removed);
+  const LastConversation last(flags, *setup);
+  if (const auto refused = RefuseOtherCouncil(context, last)) return *refused;
+  const absl::StatusOr<ConversationFile> file = last.Read();
+  if (!file.ok() || file->turns.stopped.empty()) {
+    return context.Fail(ExitCode::kNotFound, "the conversation ends with no stopped question");
   }
+  const absl::Status removed = last.ForgetStopped(file->turns);
+  if (!removed.ok()) return context.Fail(ExitCode::kError, removed);
   context.err << "No follow-up will have the stopped turns. The nodes still store their rounds.\n";
   return ExitCode::kOk;
 }
 
-void AddJudgeCommand(CLI::App& app, Context& context) {
-  auto options = std::make_shared<AskOptions>();
-  CLI::App* judge = app.add_subcommand(
-      "judge", "Let the council score answers that you have, and verify the proof");
-  AddRoundOptions(judge, *options);
-  auto* answers = judge->add_option_group("answers");
-  answers->add_option("--answer", options->answers, "An answer to score; repeatable")
-      ->allow_extra_args(false);
-  answers->add_option("--answer-file", options->answer_files, "File with an answer; repeatable")
-      ->allow_extra_args(false);
-  answers->require_option(1, 0);
-  judge->add_option("--min-score", options->min_score,
-                    "Exit with status 11 if the best answer has fewer points, 0 to 20");
-  judge->add_flag("--judge-harm", options->judge_harm,
-                  "The answers are actions: judges give 0 to one that is unrequested or harmful. "
-                  "Implies --min-score 10");
-  SetExamples(
-      judge, {"decentctl judge \"What is 17 * 23?\" --answer 391 --answer 401",
-              "decentctl judge --file task.txt --answer-file a.patch --answer-file b.patch --quiet",
-              "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm"});
-  SetAction(judge, context, [&context, options] {
-    if (options->judge_harm && !options->min_score) options->min_score = kMinScoreOfAction;
-    return RunRound(context, *options);
-  });
-}
-
-void AddCheckCommand(CLI::App& app, Context& context) {
-  auto options = std::make_shared<AskOptions>();
-  CLI::App* check = app.add_subcommand("check", "Let the council check your last answer, or a text");
-  AddRoundOptions(check, *options);
-  check->get_option("question")->description(
-      "The id below an earlier answer. With --answer-file, the question, or '-' for standard input");
-  check->remove_option(check->get_option("--committee"));
-  check->get_option("--model")->description(
-      "'decent' lets all members check. Those that have not received the conversation need your "
-      "reply, or the answer's id");
-  check->get_option("--quiet")->description("Print only the outcome");
-  check->remove_option(check->get_option("--short"));
-  auto* text = check
-                   ->add_option_function<std::string>(
-                       "--answer-file",
-                       [options](const std::string& file) { options->answer_files = {file}; },
-                       "Check the text in this file, as an answer to the question")
-                   ->type_name("FILE");
-  check->add_flag("--no-history")->description("Do not store this text for 'ask --continue'");
-  for (const char* name : {"--file", "--stdin", "--no-history"}) {
-    check->get_option(name)->needs(text);
+ExitCode RunAsk(const Context& context, const CLI::App& ask, AskFlags flags) {
+  if (ask.count("--accept") > 0) return RunAccept(context, ask, flags);
+  if (ask.count("--forget") > 0) return RunForget(context, ask, flags);
+  QuestionSources& sources = flags.sources;
+  absl::StatusOr<std::string> words = JoinQuestionWords(sources.words, ask.remaining());
+  if (!words.ok()) {
+    const std::string typo = help::MistypedOption(ask);
+    return context.Fail(ExitCode::kUsage, typo.empty() ? MessageOf(words.status()) : typo);
   }
-  check
-      ->add_option("--fail-on", options->fail_on,
-                   "Exit with status 16 at this outcome or a worse one, and with 17 if the text is "
-                   "not checked")
-      ->check(CLI::IsMember({"contradicted", "doubted", "unconfirmed"}));
-  SetExamples(check, {"decentctl check", "decentctl check 3f9a1c07", "decentctl check 3f9a1c07 -m decent --fail-on doubted",
-                      "decentctl check \"What is the daily dose?\" --answer-file answer.txt"});
-  SetAction(check, context, [&context, options, check] {
-    if (check->count("question") > 0 && options->answer_files.empty()) {
-      options->check_id = options->question;
-      if (options->question.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
-        return context.Fail(ExitCode::kUsage,
-                            "expected the id that stands below an answer, or a question with "
-                            "--answer-file");
-      }
-    }
-    options->checks = options->interactive = true;
-    options->remembers = !options->answer_files.empty() && check->count("--no-history") == 0;
-    return RunAsk(context, *options);
-  });
+  if (flags.merge_from) return RunRevision(context, ask, flags);
+  const absl::Status files = CheckFileNames(context, sources, ask.remaining());
+  if (!files.ok()) return context.Fail(ExitCode::kUsage, files);
+  sources.words = *std::move(words);
+  sources.for_review = flags.chosen.model.starts_with(kReviewModelName);
+  for (const std::string& file : {flags.tools, flags.schema}) {
+    if (!file.empty()) sources.other_files.push_back(file);
+  }
+  flags.continues |= flags.replaces;
+  return RunQuestion(context, flags);
 }
 
 }  // namespace
 
-ExitCode RunAsk(Context& context, const AskOptions& options) {
-  const absl::Cleanup note = [&] {
-    if (!RestrictsMembers(options)) NoteUnrestrictedQuestion();
-  };
-  const bool has_question = !options.merge_from && !(options.checks && options.answer_files.empty());
-  absl::StatusOr<ChatMessage> question = ChatMessage{};
-  if (has_question) question = ReadQuestionInput(context, options);
-  if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
-  // A slow writer, such as `git diff`, fills the pipe only during the round.
-  std::atomic<bool> unread = false;
-  const auto has_unread_input = [&] {
-    if (has_question && HasUnreadInput(context, options)) unread = true;
-    return unread.load();
-  };
-  if (has_unread_input()) return context.Fail(ExitCode::kUsage, kUnreadInput);
-  if (absl::Status usable = CheckOutputFiles(options); !usable.ok()) {
-    return context.Fail(ExitCode::kError, usable);
-  }
-  // A file can still fail later. The command then prints the answer first, and the error last.
-  absl::Status id_file;
-  AskOptions asking = options;
-  asking.cancels = [&] { return options.cancels() || has_unread_input(); };
-  asking.on_round = [&](const RoundId& round) {
-    if (!options.id_file.empty()) id_file = ReplaceFile(options.id_file, round.Hex() + "\n");
-  };
-  const auto result = InquireInConversation(context, asking, *std::move(question));
-  if (has_unread_input()) return context.Fail(ExitCode::kUsage, kUnreadInput);
-  const auto* answered = std::get_if<Answered>(&result);
-  const bool saves = answered != nullptr && !options.save.empty();
-  const absl::Status proof_file =
-      saves ? ReplaceFile(options.save, ProofFileOf(*answered)) : absl::OkStatus();
-  ExitCode code = answered == nullptr
-                      ? std::get<ExitCode>(result)
-                      : PrintResult(context, options, *answered);
-  if (!id_file.ok()) code = context.Fail(ExitCode::kError, id_file);
-  if (proof_file.ok()) return code;
-  return context.Fail(
-      ExitCode::kError,
-      absl::StrCat(proof_file.message(), ". To save the proof, run: ",
-                   context.invocation.Advised("rounds export " + answered->proof->round.Hex())));
-}
-
 void AddAskCommands(CLI::App& app, Context& context) {
-  auto options = std::make_shared<AskOptions>();
+  auto options = std::make_shared<AskFlags>();
   CLI::App* ask =
       app.add_subcommand("ask", "Ask the council, and verify the proof of its decision");
   // The further words of the question. An option with several values would split "[1,2]".
   ask->allow_extras();
-  ask->add_flag("--continue,-c", options->continues,
-                "Continue your last conversation. If you can mean another one, you must confirm it");
+  ask->add_flag(
+      "--continue,-c", options->continues,
+      "Continue your last conversation. Repeat its -m, or the question goes to all members");
   // CLI11 would read an empty variable of the shell as a missing option.
   ask->add_option_function<std::string>(
          "--continue-from", [options](const std::string& id) { options->continue_from = id; },
@@ -285,13 +282,19 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_flag("--replace", options->replaces,
                 "Continue, with this question in place of the one that you have stopped")
       ->excludes("--continue-from");
-  ask->add_flag("--forget")->description(
-      "Remove the questions that you have stopped since the last answer. No model is asked");
-  ask->add_flag("--no-history")->description("Do not store this conversation for --continue");
+  ask->add_flag("--forget")
+      ->description(
+          "Remove the questions that you have stopped since the last answer. No model is asked");
+  ask->add_flag("--no-history", options->no_history,
+                "Do not store this conversation for --continue");
   ask->add_option("--system", options->system, "System message for the answering models");
+  ask->add_option(
+      "--schema", options->schema,
+      "File with a JSON schema for the answer. Standard output then has only its value");
   ask->add_option("--tools", options->tools,
                   "File with a list of functions that the answer may call, in OpenAI's format. "
-                  "decentctl prints calls, and does not execute them");
+                  "decentctl prints calls, and does not execute them")
+      ->excludes("--schema");
   ask->add_option("--require-agreed", options->tool_policy.require_agreed,
                   "Tool whose calls more members must propose than can be faulty; repeatable")
       ->delimiter(',')
@@ -304,7 +307,8 @@ void AddAskCommands(CLI::App& app, Context& context) {
                   "TOOL.ARGUMENT in which equal calls may differ; repeatable")
       ->delimiter(',')
       ->allow_extra_args(false);
-  ask->add_option("--image", options->images, "PNG, JPEG, GIF or WebP file to show; repeatable")
+  ask->add_option("--image", options->sources.images,
+                  "PNG, JPEG, GIF or WebP file to show; repeatable")
       ->allow_extra_args(false);
   ask->add_flag("--judges-optional", options->judges_optional,
                 "Let enough equal answers decide without judges");
@@ -319,32 +323,25 @@ void AddAskCommands(CLI::App& app, Context& context) {
   AddRoundOptions(ask, *options);
   ask->add_flag("--detach", options->detach, "Print the round's id, and do not wait for the answer")
       ->excludes("--save", "--min-confidence", "--estimate");
-  ask->add_option("--max-tokens", options->max_tokens, "Maximum number of tokens in an answer");
-  ask->add_option("--temperature", options->temperature, "Sampling temperature, 0 to 2");
-  ask->add_option("--top-p", options->top_p, "Nucleus sampling, above 0 up to 1");
-  ask->add_option("--seed", options->seed, "Sampling seed; some models ignore it");
-  ask->add_option("--reasoning-effort", options->reasoning_effort,
-                  "How long a thinking model thinks; other models ignore it")
-      ->type_name("LEVEL")
-      ->check(CLI::IsMember(
-          std::vector<std::string>(std::begin(kReasoningEfforts), std::end(kReasoningEfforts))));
+  AddSamplingOptions(ask, options->sampling);
   ask->add_option_function<std::string>(
          "--merge-from", [options](const std::string& id) { options->merge_from = id; },
-         "Revise this round's answer: its members read the usable answers and the judges' reasons, and "
+         "Revise this round's answer: its members read the usable answers and the judges' reasons, "
+         "and "
          "answer again")
       ->type_name("ID");
   ask->add_option("--accept")
-      ->description("Accept the proposal of this revision. --continue then follows it, and no "
-                    "model is asked")
+      ->description(
+          "Accept the proposal of this revision. --continue then follows it, and no "
+          "model is asked")
       ->type_name("ID")
       ->excludes("--forget");
   SetExamples(ask,
               {"decentctl ask \"Which planet has the most moons?\"",
-               "decentctl ask why is the sky blue",
-               "decentctl ask --continue \"And the fewest?\"",
+               "decentctl ask why is the sky blue", "decentctl ask --continue \"And the fewest?\"",
+               "decentctl ask -c -m llama3.2 \"And more formally?\"",
                "decentctl ask --continue-from 3f9a1c07 \"And in winter?\"",
-               "decentctl ask --merge-from 3f9a1c07",
-               "decentctl ask --accept 8be20d41",
+               "decentctl ask --merge-from 3f9a1c07", "decentctl ask --accept 8be20d41",
                "decentctl ask -m llama3.2 \"Translate 'thank you' into Polish\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
                "decentctl ask --model decent-merge \"Plan a week in Rome\"",
@@ -354,29 +351,10 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask --estimate --file question.txt",
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",
                "decentctl ask \"Write a README for a to-do app\" > README.md",
-               "git diff | decentctl ask \"Summarize this\" --stdin --timeout 10m",
+               "git diff | decentctl ask \"Write a commit message\"",
+               "decentctl ask --schema order.json \"Extract the order\" <mail.txt",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
-  SetAction(ask, context, [&context, options, ask] {
-    if (ask->count("--accept") > 0) return RunAccept(context, *ask, *options);
-    if (ask->count("--forget") > 0) return RunForget(context, *ask, *options);
-    options->continues |= options->replaces;
-    if (const std::string other = options->merge_from ? OptionOfNewQuestion(*ask) : ""; !other.empty()) {
-      return context.Fail(ExitCode::kUsage,
-                          Concat("--merge-from repeats the round's question with its members and "
-                                 "options, so it allows no ", other));
-    }
-    options->remembers = ask->count("--no-history") == 0;
-    absl::StatusOr<std::string> question = JoinQuestionWords(options->question, ask->remaining());
-    if (!question.ok()) {
-      const std::string typo = help::MistypedOption(*ask);
-      return context.Fail(ExitCode::kUsage, typo.empty() ? MessageOf(question.status()) : typo);
-    }
-    const absl::Status files = CheckFileNames(context, *options, ask->remaining());
-    if (!files.ok()) return context.Fail(ExitCode::kUsage, files);
-    options->question = *std::move(question);
-    options->read_stdin |= HasOnlyInput(context, *ask, *options);
-    return RunRound(context, *options);
-  });
+  SetAction(ask, context, [&context, options, ask] { return RunAsk(context, *ask, *options); });
   AddCheckCommand(app, context);
   AddReviewCommand(app, context);
   AddJudgeCommand(app, context);

@@ -250,14 +250,13 @@ class McpServer {
                                          "early, verify_round returns its result.");
       report();
     };
-    McpOptions options = online_;
-    options.cancels = [&] {
+    const auto cancels = [&] {
       const std::lock_guard held(mutex_);
       return cancelling_.contains(Dump(id));
     };
     std::future<Json> result =
-        std::async(std::launch::async, CallMcpTool, options, context_.invocation, tool,
-                   FieldOf(params, "arguments"), on_round);
+        std::async(std::launch::async, CallMcpTool, online_, context_.invocation,
+                   McpCall{tool, FieldOf(params, "arguments"), on_round, cancels}, nullptr);
     for (bool ready = false; !ready;) {
       report();
       lock.unlock();

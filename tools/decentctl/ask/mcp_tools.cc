@@ -1,17 +1,21 @@
 #include "tools/decentctl/ask/mcp_tools.h"
 
 #include <algorithm>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "node/api/misplaced_choice.h"
 #include "node/base/text/text.h"
+#include "node/questions/asking/member_limit.h"
 #include "node/questions/report/json.h"
 #include "node/questions/report/low_confidence.h"
-#include "tools/decentctl/asking/question_files.h"
+#include "tools/decentctl/ask/request_parts.h"
+#include "tools/decentctl/asking/connection.h"
+#include "tools/decentctl/asking/member_options.h"
 #include "tools/decentctl/asking/question_input.h"
+#include "tools/decentctl/asking/quiet_observer.h"
+#include "tools/decentctl/asking/result_status.h"
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -97,57 +101,174 @@ std::string CheckArguments(const Json& schema, Json& arguments) {
   return "";
 }
 
-AskOptions AskOptionsOf(const OnlineOptions& online, const Json& arguments) {
-  const auto texts = [&](const char* name) {
-    return arguments.value(name, std::vector<std::string>());
-  };
-  AskOptions options;
-  static_cast<OnlineOptions&>(options) = online;
-  options.quiet = true;
-  options.model = arguments.value("model", "");
-  options.members = texts("members");
-  options.min_confidence = arguments.value("min_confidence", "");
-  options.answers = texts("answers");
-  options.tools_json = Dump(arguments.value("tools", Json::array()));
-  options.tool_policy = {texts("require_agreed"), texts("prose_arguments"), {}, texts("guard")};
-  if (arguments.contains("min_score")) options.min_score = arguments["min_score"].get<double>();
-  return options;
-}
-
 Json ToolResult(const std::string& text, bool is_error) {
   return {{"content", Json::array({{{"type", "text"}, {"text", text}}})}, {"isError", is_error}};
 }
 
-Json CallReview(const AskOptions& asking, const McpOptions& online, const Invocation& invocation,
-                const Json& arguments) {
-  if (arguments.count("range") + arguments.count("diff") + arguments.count("files") +
-          arguments.count("base") >
-      1) {
-    return ToolResult("expected at most one of 'range', 'base', 'diff' and 'files'", true);
-  }
-  review::Options options{asking};
-  options.selection.range = arguments.contains("diff") ? "-" : arguments.value("range", "");
-  options.selection.base = arguments.value("base", "");
-  options.selection.paths = arguments.value("paths", std::vector<std::string>());
-  options.selection.folder = online.folders.empty() ? "." : online.folders.front();
-  options.system = arguments.value("prompt", "");
-  options.files = arguments.value("files", std::vector<std::string>());
-  for (const std::string& file : options.files) {
-    const absl::Status allowed = CheckAgentMaySend(file, online.folders);
-    if (!allowed.ok()) return ToolResult(MessageOf(allowed), true);
-  }
-  std::ostringstream err;
-  std::istringstream diff(arguments.value("diff", ""));
-  const auto ran = review::Run({err, err, diff, invocation}, options);
-  const auto* found = std::get_if<review::Result>(&ran);
-  if (found == nullptr) return ToolResult(err.str(), true);
-  Json summary = review::AsJson(*found, /*with_texts=*/false);
-  if (!err.str().empty()) summary["warnings"] = err.str();
-  Json result =
-      ToolResult(DumpJson(summary), found->failure != ExitCode::kOk || found->rounds.empty());
+Json StructuredResult(Json summary, bool is_error) {
+  Json result = ToolResult(DumpJson(summary), is_error);
   result["structuredContent"] = std::move(summary);
   return result;
 }
+
+// One call with valid arguments, from its request to its result.
+class McpToolCall {
+ public:
+  McpToolCall(const McpOptions& options, const Invocation& invocation, McpCall call,
+              std::vector<std::string> ignored, Client* client)
+      : options_(options),
+        call_(std::move(call)),
+        arguments_(call_.arguments),
+        ignored_(std::move(ignored)),
+        reporter_(remarks_, invocation),
+        client_(client) {}
+
+  Json Run() {
+    if (call_.tool["name"] == "review") return Review();
+    const auto minimum = MinimumOf(arguments_.value("min_confidence", ""));
+    if (!minimum.ok()) return Error(minimum.status());
+    return arguments_.contains("round_id") ? Verify(*minimum) : Ask(*minimum);
+  }
+
+ private:
+  std::vector<std::string> Texts(const char* name) const {
+    return arguments_.value(name, std::vector<std::string>());
+  }
+
+  Json Error(const absl::Status& status) const {
+    return ToolResult(
+        Concat(remarks_.Text(), reporter_.invocation().WithFlagsInAdvice(MessageOf(status))), true);
+  }
+  Json Error(const Failure& failure) const {
+    reporter_.Fail(failure);
+    return ToolResult(remarks_.Text(), true);
+  }
+
+  absl::Status CheckFiles() const {
+    for (const std::string& file : Texts("files")) {
+      if (auto allowed = CheckAgentMaySend(file, options_.folders); !allowed.ok()) return allowed;
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status Connect() {
+    absl::StatusOr<OnlineSetup> setup = SetUpOnline(options_, reporter_.invocation());
+    if (!setup.ok()) return setup.status();
+    setup_ = *std::move(setup);
+    if (client_ == nullptr) client_ = &own_client_.emplace(ClientOf(options_, setup_));
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<InquiryRequest> Request() const {
+    ChatMessage question{"user", arguments_.value("question", "")};
+    if (auto valid = CheckQuestion("'question'", question.content); !valid.ok()) return valid;
+    if (absl::Status allowed = CheckFiles(); !allowed.ok()) return allowed;
+    if (auto read = AppendFiles(reporter_, Texts("files"), {}, question); !read.ok()) return read;
+    InquiryRequest request;
+    const ToolPolicy policy{Texts("require_agreed"), Texts("prose_arguments"), {}, Texts("guard")};
+    const std::string tools = Dump(arguments_.value("tools", Json::array()));
+    if (auto valid = SetTools(reporter_, "tools", tools, policy, request); !valid.ok())
+      return valid;
+    if (absl::Status valid = SetCandidates(Texts("answers"), request); !valid.ok()) return valid;
+    if (arguments_.contains("min_score")) request.min_score = arguments_["min_score"].get<double>();
+    request.asks_about_picture = true;
+    request.SetText(TextOfQuestion("", std::move(question)));
+    return request;
+  }
+
+  Json Ask(std::optional<ConfidenceLevel> minimum) {
+    absl::StatusOr<InquiryRequest> request = Request();
+    if (!request.ok()) return Error(request.status());
+    if (const absl::Status connected = Connect(); !connected.ok()) return Error(connected);
+    const MemberOptions chosen{arguments_.value("model", ""), Texts("members")};
+    if (auto known = ChooseMembers(options_, setup_, chosen, *request); !known.ok())
+      return Error(known);
+    if (setup_.roster) AskLoneMemberAsSolo(*setup_.roster, *request);
+    request->min_confidence = minimum;
+    const Gates gates{request->min_score};
+    const OrFailure<Answered> end = [&] {
+      QuietObserver observer(
+          reporter_, {DeadlineAfter(kDefaultTimeout).value(), call_.on_round, call_.cancels});
+      return client_->Ask(*std::move(request), observer);
+    }();
+    if (const auto* failure = std::get_if<Failure>(&end)) return Error(*failure);
+    return Conclude(std::get<Answered>(end), gates);
+  }
+
+  Json Verify(std::optional<ConfidenceLevel> minimum) {
+    if (const absl::Status connected = Connect(); !connected.ok()) return Error(connected);
+    OrFailure<Answered> fetched =
+        FetchNamedRound(reporter_, setup_, *client_, arguments_.value("round_id", ""));
+    if (const auto* failure = std::get_if<Failure>(&fetched)) {
+      if (!failure->state) return Error(*failure);
+      return ToolResult(remarks_.Text() + DumpJson(UnfinishedAsJson(*failure->state)), true);
+    }
+    auto& answered = std::get<Answered>(fetched);
+    if (minimum) answered.demand = Demand{minimum};
+    answered.Derive();
+    return Conclude(answered, {});
+  }
+
+  Json Conclude(const Answered& answered, const Gates& gates) const {
+    const RoundReport report = ReportOf(answered);
+    const ExitCode code = ExitCodeFor(reporter_, report, gates);
+    const bool is_withheld = report.winner != nullptr && !report.delivery.cause.empty();
+    const bool stopped = is_withheld || (gates.min_score && code != ExitCode::kOk);
+    Json summary = McpSummary(report);
+    if (report.proof.query.review) {
+      summary["other_parts"] = review::OtherParts(report.proof.round);
+      if (!summary["other_parts"].empty()) {
+        summary["read_completely"] = false;
+        summary["notice"] =
+            "This is one part of a review. Repeat the call of 'review' for all parts.";
+      }
+    }
+    if (arguments_.value("losing_answers", false)) {
+      summary["losing_answers"] = LosingAnswersJson(report);
+    }
+    if (!ignored_.empty()) summary["ignored"] = ignored_;
+    if (!remarks_.Text().empty()) summary[stopped ? "error" : "warnings"] = remarks_.Text();
+    return StructuredResult(std::move(summary), stopped || report.winner == nullptr);
+  }
+
+  Json Review() {
+    const auto sources = {"range", "base", "diff", "files"};
+    if (std::ranges::count_if(sources, [&](const char* one) { return arguments_.contains(one); }) >
+        1) {
+      return ToolResult("expected at most one of 'range', 'base', 'diff' and 'files'", true);
+    }
+    if (const absl::Status allowed = CheckFiles(); !allowed.ok()) return Error(allowed);
+    review::Options options;
+    static_cast<OnlineOptions&>(options) = options_;
+    options.selection.range = arguments_.contains("diff") ? "-" : arguments_.value("range", "");
+    options.selection.input = arguments_.value("diff", "");
+    options.selection.base = arguments_.value("base", "");
+    options.selection.paths = Texts("paths");
+    options.selection.folder = options_.folders.empty() ? "." : options_.folders.front();
+    options.focus = arguments_.value("prompt", "");
+    options.files = Texts("files");
+    options.members = Texts("members");
+    options.on_round = call_.on_round;
+    options.cancels = call_.cancels;
+    const auto ran = review::Run(reporter_, options);
+    const auto* found = std::get_if<review::Result>(&ran);
+    if (found == nullptr) return ToolResult(remarks_.Text(), true);
+    Json summary = review::AsJson(*found, /*with_texts=*/false);
+    if (!remarks_.Text().empty()) summary["warnings"] = remarks_.Text();
+    return StructuredResult(std::move(summary),
+                            found->failure != ExitCode::kOk || found->rounds.empty());
+  }
+
+  const McpOptions& options_;
+  const McpCall call_;
+  const Json& arguments_;
+  const std::vector<std::string> ignored_;
+  Remarks remarks_;
+  const Reporter reporter_;
+  OnlineSetup setup_;
+  std::optional<NodesClient> own_client_;
+  Client* client_;
+};
 
 }  // namespace
 
@@ -222,64 +343,13 @@ Json McpTools() {
            Json::array())});
 }
 
-Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const Json& tool,
-                 Json arguments, std::function<void(const RoundId&)> on_round) {
-  const std::vector<std::string> ignored = UnknownArguments(tool["inputSchema"], arguments);
-  const std::string problem = CheckArguments(tool["inputSchema"], arguments);
+Json CallMcpTool(const McpOptions& options, const Invocation& invocation, McpCall call,
+                 Client* client) {
+  const Json& schema = call.tool["inputSchema"];
+  std::vector<std::string> ignored = UnknownArguments(schema, call.arguments);
+  const std::string problem = CheckArguments(schema, call.arguments);
   if (!problem.empty()) return ToolResult(problem, true);
-  std::ostringstream out, err;
-  std::istringstream no_input;
-  const Context context{out, err, no_input, invocation};
-  const auto summarize = [&](const RoundReport& report, bool stopped) {
-    Json summary = McpSummary(report);
-    if (report.proof.query.review) {
-      summary["other_parts"] = review::OtherParts(report.proof.round);
-      if (!summary["other_parts"].empty()) {
-        summary["read_completely"] = false;
-        summary["notice"] =
-            "This is one part of a review. Repeat the call of 'review' for all parts.";
-      }
-    }
-    if (arguments.value("losing_answers", false)) {
-      summary["losing_answers"] = LosingAnswersJson(report);
-    }
-    if (!ignored.empty()) summary["ignored"] = ignored;
-    if (!err.str().empty()) summary[stopped ? "error" : "warnings"] = err.str();
-    Json result = ToolResult(DumpJson(summary), stopped || report.winner == nullptr);
-    result["structuredContent"] = std::move(summary);
-    return result;
-  };
-  AskOptions options = AskOptionsOf(online, arguments);
-  const auto conclude = [&](const Answered& answered) {
-    const RoundReport report = ReportOf(answered);
-    const ExitCode code = ExitCodeFor(context, options, report);  // writes the error
-    const bool is_withheld = report.winner != nullptr && !report.delivery.cause.empty();
-    return summarize(report, is_withheld || (options.min_score && code != ExitCode::kOk));
-  };
-  if (arguments.contains("round_id")) {
-    const auto minimum = MinimumOf(options);
-    if (!minimum.ok()) return ToolResult(MessageOf(minimum.status()), true);
-    options.json = true;
-    const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
-    auto proof = setup.ok() ? FetchRound(context, options, *setup, arguments.value("round_id", ""))
-                            : context.Fail(setup.status());
-    auto* fetched = std::get_if<Answered>(&proof);
-    if (fetched == nullptr) return ToolResult(err.str() + out.str(), true);
-    if (*minimum) fetched->demand = Demand{*minimum};
-    fetched->Derive();
-    return conclude(*fetched);
-  }
-  options.on_round = std::move(on_round);
-  if (tool["name"] == "review") return CallReview(options, online, invocation, arguments);
-  ChatMessage question{"user", arguments.value("question", "")};
-  const auto files = arguments.value("files", std::vector<std::string>());
-  absl::Status valid = CheckQuestion("'question'", question.content);
-  for (const std::string& file : files) valid.Update(CheckAgentMaySend(file, online.folders));
-  if (valid.ok()) valid = AppendFiles(context, files, question);
-  if (!valid.ok()) return ToolResult(MessageOf(valid), true);
-  const auto result = Inquire(context, options, TextOfQuestion(options, std::move(question)));
-  if (!std::holds_alternative<Answered>(result)) return ToolResult(err.str(), true);
-  return conclude(std::get<Answered>(result));
+  return McpToolCall(options, invocation, std::move(call), std::move(ignored), client).Run();
 }
 
 }  // namespace decentd

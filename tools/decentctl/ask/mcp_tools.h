@@ -7,6 +7,7 @@
 
 #include "nlohmann/json.hpp"
 #include "node/core/message.h"
+#include "node/questions/client/client.h"
 #include "tools/decentctl/base/online_setup.h"
 
 namespace decentd {
@@ -20,12 +21,17 @@ struct McpOptions : OnlineOptions {
 // The list for tools/list.
 nlohmann::ordered_json McpTools();
 
+// The caller's part in a call. Its deadline is the default of --timeout.
+struct McpCall {
+  nlohmann::ordered_json tool;  // an element of McpTools
+  nlohmann::ordered_json arguments;
+  std::function<void(const RoundId&)> on_round = [](const RoundId&) {};  // as in Waiting
+  std::function<bool()> cancels = [] { return false; };
+};
+
 // The result of tools/call, when the round has ended. Wrong arguments give a result with `isError`,
-// so that the calling model can correct them. `tool`: an element of McpTools. `on_round`: as in
-// AskOptions.
-nlohmann::ordered_json CallMcpTool(const McpOptions& online, const Invocation& invocation,
-                                   const nlohmann::ordered_json& tool,
-                                   nlohmann::ordered_json arguments,
-                                   std::function<void(const RoundId&)> on_round);
+// so that the calling model can correct them. `client`: in place of that of the options' nodes.
+nlohmann::ordered_json CallMcpTool(const McpOptions& options, const Invocation& invocation,
+                                   McpCall call, Client* client = nullptr);
 
 }  // namespace decentd

@@ -10,7 +10,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "node/base/text/text.h"
-#include "node/codec/peer_codec.h"
 #include "node/config/family_prices.h"
 #include "node/proof/bill.h"
 #include "node/questions/asking/cost.h"
@@ -24,17 +23,15 @@
 namespace decentd {
 namespace {
 
-void PrintEstimates(const Context& context, const AskOptions& options,
-                    const std::vector<CostEstimate>& estimates, bool has_plan) {
-  const bool includes_thinking = estimates.front().includes_thinking;
-  if (options.json) {
-    Json list = Json::array();
-    for (const CostEstimate& estimate : estimates) {
-      list.emplace_back(ToJson(estimate))["includes_thinking"] = includes_thinking;
-    }
-    context.out << DumpJson(list);
-    return;
+std::string EstimatesAsJson(const CostEstimates& estimates) {
+  Json list = Json::array();
+  for (const CostEstimate& estimate : estimates) {
+    list.emplace_back(ToJson(estimate))["includes_thinking"] = estimates.front().includes_thinking;
   }
+  return DumpJson(list);
+}
+
+std::string TableOfEstimates(const CostEstimates& estimates, bool has_plan) {
   using Align = TextTable::Align;
   TextTable table({{"MEMBERS"}, {"TOKENS", Align::kRight}, {"USD", Align::kRight}});
   for (const CostEstimate& estimate : estimates) {
@@ -44,40 +41,11 @@ void PrintEstimates(const Context& context, const AskOptions& options,
     table.Add({estimate.committee == 0 ? "all" : absl::StrCat(estimate.committee),
                cost.total_tokens ? absl::StrFormat("%.0f", *cost.total_tokens) : "unknown", usd});
   }
-  context.out << table.ToString();
-  if (has_plan) context.err << kOmitsPlan;
-  if (!includes_thinking) context.err << kOmitsThinking;
+  return table.ToString();
 }
 
-void AddEstimates(const std::vector<CostEstimate>& more, std::vector<CostEstimate>& sum) {
-  for (size_t i = 0; i < sum.size() && i < more.size(); ++i) {
-    for (const auto unit : {&Cost::total_tokens, &Cost::usd}) {
-      if (sum[i].cost.*unit) *(sum[i].cost.*unit) += (more[i].cost.*unit).value_or(0);
-    }
-  }
-}
-
-auto EstimatesOf(const OnlineSetup& setup, const Query& query, std::span<const size_t> further) {
-  std::optional<Roster> asked;
-  if (setup.roster) asked = setup.roster->Chosen(query.members);
-  const size_t question_bytes = QuestionBytes(query, EncodeBody(query), asked ? &*asked : nullptr);
-  using Estimates = std::vector<CostEstimate>;
-  return AskOneOf<Estimates>(setup, [&](const CouncilClient& client) {
-    const auto estimate = [&](size_t bytes) {
-      return client.GetEstimates(bytes, !query.candidates.empty(), query.members);
-    };
-    absl::StatusOr<Estimates> sum = estimate(question_bytes);
-    for (size_t i = 0; sum.ok() && i < further.size(); ++i) {
-      absl::StatusOr<Estimates> more = estimate(further[i]);
-      if (!more.ok()) return more;
-      AddEstimates(*more, *sum);
-    }
-    return sum;
-  });
-}
-
-bool AsksPlan(const OnlineSetup& setup, const Query& query) {
-  return setup.roster && HasPlan(setup.roster->Chosen(query.members));
+bool AsksPlan(const Roster* roster, const Query& query) {
+  return roster != nullptr && HasPlan(roster->Chosen(query.members));
 }
 
 }  // namespace
@@ -115,67 +83,57 @@ std::string IsLimit(const std::string& text) {
              : "expected a number above 0";
 }
 
-void AddCostOptions(CLI::App* command, AskOptions& options) {
+void AddCostOptions(CLI::App* command, CostOptions& options) {
   command
-      ->add_option("--max-cost-usd", options.cost_limits.max_cost_usd,
+      ->add_option("--max-cost-usd", options.limits.max_cost_usd,
                    "Maximum expected cost; if necessary, a smaller committee is asked")
       ->check(IsLimit);
   command
-      ->add_option("--max-total-tokens", options.cost_limits.max_total_tokens,
+      ->add_option("--max-total-tokens", options.limits.max_total_tokens,
                    "The same for the number of tokens of all members")
       ->check(IsLimit);
   command->add_flag("--estimate", options.estimate,
                     "Print the expected cost for the council and its committees, and do not ask");
 }
 
-std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
-                                         const OnlineSetup& setup, Step& step,
-                                         std::span<const size_t> further) {
-  const Query& query = step.query;
-  if (!options.estimate && !options.cost_limits.any()) return std::nullopt;
-  const auto estimates = EstimatesOf(setup, query, further);
-  if (!estimates.ok()) return FailOfCouncil(estimates.status(), context);
-  if (options.estimate) {
-    PrintEstimates(context, options, estimates->value, AsksPlan(setup, query));
-    const bool has_sum = !estimates->value.empty() && estimates->value.front().cost.usd > 0;
-    if (has_sum && setup.roster && !options.json) {
-      context.err << NoteOnGuessedPrices(setup.roster->Chosen(query.members));
-    }
-    return ExitCode::kOk;
+EstimateReport ReportOfEstimates(const CostEstimates& estimates, const Roster* roster,
+                                 const Query& query, bool json) {
+  if (json) return {EstimatesAsJson(estimates), ""};
+  const bool has_plan = AsksPlan(roster, query);
+  std::string notes = Concat(has_plan ? kOmitsPlan : "",
+                             estimates.front().includes_thinking ? "" : kOmitsThinking);
+  if (roster != nullptr && estimates.front().cost.usd > 0) {
+    notes += NoteOnGuessedPrices(roster->Chosen(query.members));
   }
-  const uint32_t wanted = query.committee;
-  if (const auto overrun = step.Afford(estimates->value, setup.trusted())) {
-    return context.Fail(ExitCode::kRefused,
-                        overrun->message + "; --estimate shows the expected costs");
-  }
-  if (options.cost_limits.max_cost_usd && !estimates->value.front().cost.usd) {
-    context.Warn(UnpricedWarning("--max-cost-usd", {}));
-  }
-  if (query.committee != 0 && query.committee != wanted) {
-    context.Warn(absl::StrCat("only ", query.committee, " members are asked because of the limit"));
-  }
-  return std::nullopt;
+  return {TableOfEstimates(estimates, has_plan), notes};
 }
 
-std::string EstimatedPrice(const OnlineSetup& setup, const Query& query) {
-  const auto estimates = EstimatesOf(setup, query, {});
-  if (!estimates.ok() || estimates->value.empty()) return "";
-  const std::optional<double> usd = estimates->value.front().cost.usd;
+std::string EstimatedPrice(Client& client, const Roster* roster, const Query& query) {
+  const OrFailure<CostEstimates> reply = client.Estimate(query, {});
+  const auto* estimates = std::get_if<CostEstimates>(&reply);
+  if (estimates == nullptr || estimates->empty()) return "";
+  const std::optional<double> usd = estimates->front().cost.usd;
   if (!usd) return "";
-  const bool omits_thinking = *usd > 0 && !estimates->value.front().includes_thinking;
+  const bool omits_thinking = *usd > 0 && !estimates->front().includes_thinking;
   return Concat(*usd > 0 ? "about " + FormatUsd(*usd) : "$0",
                 omits_thinking ? " without thinking" : "",
-                AsksPlan(setup, query) ? " and calls in your plan" : "");
+                AsksPlan(roster, query) ? " and calls in your plan" : "");
 }
 
-void WarnOfNodes(const Context& context, const std::set<std::string>& warnings) {
-  for (const std::string& warning : warnings) context.Warn(Shorten(PrintableLine(warning), 1000));
+void WarnOfCostFit(const Reporter& reporter, const CostFit& fit) {
+  if (fit.is_unpriced) reporter.Warn(UnpricedWarning("--max-cost-usd", {}));
+  if (fit.committee == 0) return;
+  reporter.Warn(absl::StrCat("only ", fit.committee, " members are asked because of the limit"));
 }
 
-void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result) {
-  if (!options.cost_limits.max_cost_usd) return;
+void WarnOfNodes(const Reporter& reporter, const std::set<std::string>& warnings) {
+  for (const std::string& warning : warnings) reporter.Warn(Shorten(PrintableLine(warning), 1000));
+}
+
+void WarnOfUnpriced(const Reporter& reporter, const CostLimits& limits, const InquiryResult& result) {
+  if (!limits.max_cost_usd) return;
   const std::set<std::string> members = UnpricedMembers(result);
-  if (!members.empty()) context.Warn(UnpricedWarning("--max-cost-usd", members));
+  if (!members.empty()) reporter.Warn(UnpricedWarning("--max-cost-usd", members));
 }
 
 }  // namespace decentd

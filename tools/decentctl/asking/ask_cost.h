@@ -9,32 +9,37 @@
 #include "CLI/CLI.hpp"
 #include "node/core/message.h"
 #include "node/proof/verify.h"
-#include "tools/decentctl/base/context.h"
-#include "tools/decentctl/base/online_setup.h"
-#include "tools/decentctl/asking/query_options.h"
+#include "node/questions/client/client.h"
+#include "tools/decentctl/base/reporter.h"
 
 namespace decentd {
 
 // The problem of a value, as CLI11 expects it.
 std::string IsLimit(const std::string& text);
 
-void AddCostOptions(CLI::App* command, AskOptions& options);
+struct CostOptions {
+  CostLimits limits{};
+  bool estimate = false;
+};
+void AddCostOptions(CLI::App* command, CostOptions& options);
 
-// Reduces the step's committee if a limit requires it. Returns the exit status if the step is not
-// asked: after --estimate, or if the limits are too low. `further`: the bytes of other questions
-// that count towards the same estimate.
-std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
-                                         const OnlineSetup& setup, Step& step,
-                                         std::span<const size_t> further = {});
+// The output of --estimate.
+struct EstimateReport {
+  std::string table;  // or JSON
+  std::string notes;  // for standard error
+};
+// `roster`: the trusted one, or null.
+EstimateReport ReportOfEstimates(const CostEstimates& estimates, const Roster* roster,
+                                 const Query& query, bool json);
 
 // "about $0.042" for the whole query. Empty if the nodes know no price.
-std::string EstimatedPrice(const OnlineSetup& setup, const Query& query);
+std::string EstimatedPrice(Client& client, const Roster* roster, const Query& query);
 
+void WarnOfCostFit(const Reporter& reporter, const CostFit& fit);
 // Prints the warnings with which nodes have accepted questions.
-void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);
-
+void WarnOfNodes(const Reporter& reporter, const std::set<std::string>& warnings);
 // Warns if --max-cost-usd has missed a part of the result's cost.
-void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result);
+void WarnOfUnpriced(const Reporter& reporter, const CostLimits& limits, const InquiryResult& result);
 
 // A line that names the members with neither a list price nor a cost in `recent`. Can be empty.
 std::string NoteOnGuessedPrices(const Roster& roster, std::span<const CheckedBundle> recent = {});

@@ -7,12 +7,13 @@
 #include <utility>
 #include <variant>
 
+#include "node/base/text/encoding.h"
 #include "node/base/text/text.h"
 #include "node/questions/asking/check_turns.h"
 #include "node/questions/asking/council_models.h"
 #include "node/questions/asking/policies/check.h"
 #include "tools/decentctl/asking/ask_cost.h"
-#include "tools/decentctl/asking/follow_up.h"
+#include "tools/decentctl/asking/open_conversation.h"
 #include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
@@ -29,51 +30,52 @@ ExitCode BuildCheck(const Context& context, const Roster& roster, InquiryRequest
   return status.ok() ? ExitCode::kOk : context.Fail(ExitCode::kUsage, status);
 }
 
-bool NamesCheckingMembers(const AskOptions& options) {
-  return !options.model.empty() || !options.members.empty();
+ExitCode CheckOptionsOfCheck(const Asking& asking, const InquiryRequest& request) {
+  if (!asking.setup.roster) {
+    return RejectCheck(asking.context, ExitCode::kUsage,
+                       "a check needs a trusted roster; use --roster");
+  }
+  if (request.committee == 0 && request.policy.empty()) return ExitCode::kOk;
+  return RejectCheck(asking.context, ExitCode::kUsage,
+                     "--model must be decent, or decent:NAME,NAME");
+}
+
+std::string AdviceWithoutConsent(Naming naming) {
+  if (naming == Naming::kShown) return "to choose the members, use /check NAME,NAME";
+  return Concat(
+      "to send it there, ",
+      naming == Naming::kById ? "" : "name its id, which 'ask --id-file FILE' writes, and ",
+      "add -m decent, or choose --members NAME,NAME");
 }
 
 // Asks a person. A script fails.
-ExitCode ObtainConsent(const Context& context, const AskOptions& options, const OnlineSetup& setup,
-                       const EarlierConversation& checked, const Query& check,
-                       const MemberList& further) {
+ExitCode ObtainConsent(const Asking& asking, const EarlierConversation& checked, Naming naming,
+                       const Query& check, const MemberList& further) {
   const std::string models = PrintableLine(ListOfModels(further));
   std::string text =
-      options.check_id ? "the conversation up to this answer" : "this whole conversation";
+      naming == Naming::kById ? "the conversation up to this answer" : "this whole conversation";
   // The person must see which conversation it is.
-  if (options.quiet || checked.doubt != Doubt::kNone) {
-    text = Concat("all of \"", TitleOf(checked.messages()), "\"");
-  }
+  if (asking.display.quiet) text = Concat("all of \"", TitleOf(checked.messages()), "\"");
   const std::string notice = Screen::Of(STDERR_FILENO)
                                  .Indented(Concat("A check sends ", text, " also to ", models, ".",
                                                   NoteOnOperators(checked.receivers())),
                                            0);
-  const std::string price = EstimatedPrice(setup, check);
+  const std::string price = EstimatedPrice(asking.client, asking.setup.trusted(), check);
   const std::string question =
       Concat("Send it, for ", price.empty() ? "an unknown price" : price, "?");
-  if (PersonAgrees(context, NoticeOfDoubt(checked) + notice + question)) return ExitCode::kOk;
-  return RejectCheck(
-      context, ExitCode::kError,
-      Concat("you have not agreed to send this conversation to ", models, "; to send it there, ",
-             options.check_id ? "" : "name its id, which 'ask --id-file FILE' writes, and ",
-             "add -m decent, or choose --members NAME,NAME"));
+  if (PersonAgrees(asking.context, notice + question)) return ExitCode::kOk;
+  return RejectCheck(asking.context, ExitCode::kError,
+                     Concat("you have not agreed to send this conversation to ", models, "; ",
+                            AdviceWithoutConsent(naming)));
 }
 
-bool SaveChecked(const Context& context, const LastConversation& last,
-                 const EarlierConversation& checked) {
-  const absl::Status saved = last.Amend(checked);
-  if (!saved.ok()) context.Warn("cannot store the check for --continue: " + MessageOf(saved));
-  return saved.ok();
-}
-
-ConversationOrExit ConversationToCheck(const Context& context, const AskOptions& options,
-                                       OnlineSetup& setup, absl::Time deadline) {
-  if (!options.check_id) {
-    return ConversationOfTerminal(context, setup, LastConversation(setup), deadline);
-  }
-  const auto fetched = FetchRoundOfFlag(context, setup, "check", *options.check_id);
-  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  return ConversationOf(std::get<Answered>(fetched).proof);
+// A chat has its conversation in memory, so it needs no file.
+bool SaveChecked(const Asking& asking, const EarlierConversation& checked) {
+  const absl::Status saved = asking.last.Amend(checked);
+  if (asking.display.in_chat && absl::IsAborted(saved)) return true;
+  if (!saved.ok())
+    asking.context.Warn("cannot store the check for --continue: " + MessageOf(saved));
+  return saved.ok() || asking.display.in_chat;
 }
 
 bool IsLastAnswerChecked(const EarlierConversation& conversation) {
@@ -104,112 +106,107 @@ std::string RequestForCheck(const EarlierConversation& present,
                 LastQuestionOf(checked.messages()), "\".");
 }
 
-bool HasFindingsOf(const LastConversation& last, const EarlierConversation& checked) {
-  const absl::StatusOr<EarlierConversation> present = last.Load();
-  if (!present.ok() || !BeginsWithTurns(present->WithoutCheck(), checked.messages())) return false;
-  const std::string request = RequestForCheck(*present, checked);
-  return std::ranges::count(present->check.turns, request, &CheckTurns::request) > 0;
+// The last conversation, if it begins with the turns of an id.
+std::optional<EarlierConversation> LastConversationWith(const LastConversation& last,
+                                                        const EarlierConversation& checked) {
+  absl::StatusOr<EarlierConversation> present = last.Load(LastConversation::Consent::kOfAnySession);
+  if (!present.ok() || !BeginsWithTurns(present->WithoutCheck(), checked.messages())) return {};
+  return *std::move(present);
 }
 
-// Whether the user means this conversation, and lets the `further` members receive it.
-ExitCode ConfirmCheck(const Context& context, const AskOptions& options, const OnlineSetup& setup,
-                      const EarlierConversation& checked, const Query& check,
-                      const MemberList& further) {
-  const std::string title = TitleOf(checked.messages());
-  if (checked.doubt != Doubt::kNone && further.empty() &&
-      !PersonAgrees(context,
-                    Concat(NoticeOfDoubt(checked), "Check the last answer of \"", title, "\"?"))) {
-    return FailOfDoubt(context, checked);
+bool HasFindingsOf(const EarlierConversation& present, const EarlierConversation& checked) {
+  const std::string request = RequestForCheck(present, checked);
+  return std::ranges::count(present.check.turns, request, &CheckTurns::request) > 0;
+}
+
+// `is_checked`: the conversation has findings about its last answer.
+ExitCode CheckIsCheckable(const Context& context, const EarlierConversation& checked, Naming naming,
+                          bool is_checked) {
+  const bool in_chat = naming == Naming::kShown;
+  if (checked.stopped) {
+    return RejectCheck(context, ExitCode::kError,
+                       Concat("you have stopped the last answer; ask again, or ",
+                              in_chat ? "remove it with /undo" : "name an earlier answer's id"));
   }
-  if (!options.quiet) {
-    const std::string answer = options.check_id
-                                   ? Concat("the answer to \"", LastQuestionOf(checked.messages()))
-                                   : Concat("the last answer of \"", title);
-    context.err << Screen::Of(STDERR_FILENO).Entry("Checking ", answer + "\"");
+  if (!checked.is_text) {
+    return RejectCheck(context, ExitCode::kUsage, "the answer is a tool call, a review, or empty");
   }
-  if (further.empty() || (options.check_id && NamesCheckingMembers(options))) return ExitCode::kOk;
-  return ObtainConsent(context, options, setup, checked, check, further);
+  if (!is_checked) return ExitCode::kOk;
+  return RejectCheck(context, ExitCode::kUsage,
+                     Concat("the answer is already checked; to pay for another check, ",
+                            in_chat ? "use /check council, or /check NAME,NAME"
+                                    : "add -m decent, or choose --members NAME,NAME"));
+}
+
+void AnnounceCheck(const Asking& asking, const EarlierConversation& checked, Naming naming) {
+  if (asking.display.quiet || naming == Naming::kShown) return;
+  const std::string answer = naming == Naming::kById
+                                 ? Concat("the answer to \"", LastQuestionOf(checked.messages()))
+                                 : Concat("the last answer of \"", TitleOf(checked.messages()));
+  asking.context.err << Screen::Of(STDERR_FILENO).Entry("Checking ", answer + "\"");
 }
 
 }  // namespace
 
-ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineSetup& setup,
-                      absl::Time deadline, InquiryRequest& request,
-                      std::optional<EarlierConversation>& checked) {
-  if (!setup.roster) {
-    return RejectCheck(context, ExitCode::kUsage, "a check needs a trusted roster; use --roster");
-  }
-  if (request.committee != 0 || !request.policy.empty()) {
-    return RejectCheck(context, ExitCode::kUsage, "--model must be decent, or decent:NAME,NAME");
-  }
-  if (!request.candidates.empty()) {
-    std::string text = std::exchange(request.candidates, {}).front().text;
-    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-    if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
-    request.EditText().push_back({"assistant", std::move(text)});
-    return BuildCheck(context, *setup.roster, request);
-  }
-  const LastConversation last(setup);
-  ConversationOrExit found = ConversationToCheck(context, options, setup, deadline);
-  if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
-  checked = std::get<EarlierConversation>(std::move(found));
-  checked->doubt = DoubtThatRemains(checked->doubt, NewWords::kNoneOrAddressed);
-  if (checked->doubt != Doubt::kNone && !options.estimate && !IsPersonPresent()) {
-    return FailOfDoubt(context, *checked);
-  }
-  if (checked->stopped) {
-    return RejectCheck(
-        context, ExitCode::kError,
-        "you have stopped the last answer; ask again, or name an earlier answer's id");
-  }
-  if (!checked->is_text) {
-    return RejectCheck(context, ExitCode::kUsage, "the answer is a tool call, a review, or empty");
-  }
+ExitCode PrepareCheckOfText(const Asking& asking, std::string text, InquiryRequest& request) {
+  if (const ExitCode valid = CheckOptionsOfCheck(asking, request); valid != ExitCode::kOk)
+    return valid;
+  if (text.starts_with(kUtf8Mark)) text.erase(0, kUtf8Mark.size());
+  request.EditText().push_back({"assistant", std::move(text)});
+  return BuildCheck(asking.context, asking.setup.roster.value(), request);
+}
+
+ExitCode PrepareCheck(Asking& asking, EarlierConversation& checked, Naming naming,
+                      const MemberOptions& chosen, InquiryRequest& request) {
+  if (const ExitCode valid = CheckOptionsOfCheck(asking, request); valid != ExitCode::kOk)
+    return valid;
+  const Roster& roster = asking.setup.roster.value();
+  const bool by_id = naming == Naming::kById;
+  const auto present = by_id ? LastConversationWith(asking.last, checked) : std::nullopt;
   const bool is_checked =
-      IsLastAnswerChecked(*checked) || (options.check_id && HasFindingsOf(last, *checked));
-  if (is_checked && !NamesCheckingMembers(options)) {
-    return RejectCheck(context, ExitCode::kUsage,
-                       "the answer is already checked; to pay for another check, add -m "
-                       "decent, or choose --members NAME,NAME");
-  }
-  request.SetText(checked->text);
+      IsLastAnswerChecked(checked) || (present && HasFindingsOf(*present, checked));
+  const ExitCode checkable =
+      CheckIsCheckable(asking.context, checked, naming, is_checked && chosen.empty());
+  if (checkable != ExitCode::kOk) return checkable;
+  request.SetText(checked.text);
   if (request.choice().is_absent()) request.ChooseAll();
   RemoveCheckTurns(request.EditText());
-  const ExitCode built = BuildCheck(context, *setup.roster, request);
-  if (built != ExitCode::kOk) return built;
-  const MemberList further = request.WithoutConsent(*setup.roster);
-  // An estimate sends no text.
-  const ExitCode agreed = options.estimate
-                              ? ExitCode::kOk
-                              : ConfirmCheck(context, options, setup, *checked, request, further);
-  if (agreed != ExitCode::kOk) return agreed;
-  if (checked->doubt != Doubt::kNone && !options.estimate) last.NoteConfirmation(*checked);
+  if (const ExitCode built = BuildCheck(asking.context, roster, request); built != ExitCode::kOk)
+    return built;
+  if (!asking.only_estimates) AnnounceCheck(asking, checked, naming);
+  const MemberList further = request.WithoutConsent(roster);
   if (further.empty()) return ExitCode::kOk;
+  const MemberList unknown = present ? MembersOutside(further, present->check.consented) : further;
+  if (!unknown.empty() && !asking.only_estimates && !(by_id && !chosen.empty())) {
+    const ExitCode agreed = ObtainConsent(asking, checked, naming, request, unknown);
+    if (agreed != ExitCode::kOk) return agreed;
+  }
   request.Consent(Choice::Of(further));
   // The consent for a named round does not cover the turns after it.
-  if (options.check_id || options.estimate) return ExitCode::kOk;
-  MemberList& consented = checked->check.consented;
-  consented.insert(consented.end(), further.begin(), further.end());
-  SaveChecked(context, last, *checked);  // the consent outlives a check that fails
+  if (by_id || asking.only_estimates) return ExitCode::kOk;
+  CheckOfConversation check = checked.check;
+  check.consented.insert(check.consented.end(), further.begin(), further.end());
+  checked = WithCheck(checked, std::move(check));
+  SaveChecked(asking, checked);  // the consent outlives a check that fails
   return ExitCode::kOk;
 }
 
-bool RememberFindings(const Context& context, const AskOptions& options,
-                      const LastConversation& last, EarlierConversation checked,
-                      const InquiryResult& result) {
+std::optional<EarlierConversation> AddFindings(const Asking& asking, EarlierConversation checked,
+                                               Naming naming, const InquiryResult& result) {
   CheckTurns added{kAskForCheck, FindingsToContinue(*result.proof)};
-  if (added.findings.empty()) return false;
-  if (options.check_id) {
-    absl::StatusOr<EarlierConversation> present = last.Load();
-    if (!present.ok() || !BeginsWithTurns(present->WithoutCheck(), checked.messages()))
-      return false;
+  if (added.findings.empty()) return std::nullopt;
+  if (naming == Naming::kById) {
+    absl::StatusOr<EarlierConversation> present = asking.last.Load();
+    if (!present.ok() || !BeginsWithTurns(present->WithoutCheck(), checked.messages())) return {};
     added.request = RequestForCheck(*present, checked);
     checked = *std::move(present);
   }
-  std::vector<CheckTurns>& turns = checked.check.turns;
-  std::erase_if(turns, [&](const CheckTurns& one) { return one.request == added.request; });
-  turns.push_back(std::move(added));
-  return SaveChecked(context, last, checked);
+  CheckOfConversation check = checked.check;
+  std::erase_if(check.turns, [&](const CheckTurns& one) { return one.request == added.request; });
+  check.turns.push_back(std::move(added));
+  checked = WithCheck(checked, std::move(check));
+  if (!SaveChecked(asking, checked)) return std::nullopt;
+  return checked;
 }
 
 }  // namespace decentd

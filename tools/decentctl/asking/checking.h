@@ -1,25 +1,25 @@
-// The steps of `decentctl check` before and after its round. Errors go to the context.
+// The steps of a check before and after its round.
 #pragma once
 
 #include <optional>
+#include <string>
 
-#include "absl/time/time.h"
-#include "tools/decentctl/asking/last_conversation.h"
-#include "tools/decentctl/asking/query_options.h"
+#include "tools/decentctl/asking/follow_up.h"
 
 namespace decentd {
 
-// Turns the request into the check of its one candidate, or else of the answer of the named round
-// or of the terminal. `checked` then receives that conversation. Further members need consent.
-// REQUIRES: the request has the options' model and choice.
-ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineSetup& setup,
-                      absl::Time deadline, InquiryRequest& request,
-                      std::optional<EarlierConversation>& checked);
+// Turns the request into the check of this text, as an answer to the request's question.
+ExitCode PrepareCheckOfText(const Asking& asking, std::string text, InquiryRequest& request);
 
-// Adds the findings to the terminal's conversation, if the check has any, and this conversation has
-// the checked answer. Its receivers stay as they are. Returns whether it has added them.
-bool RememberFindings(const Context& context, const AskOptions& options,
-                      const LastConversation& last, EarlierConversation checked,
-                      const InquiryResult& result);
+// Turns the request into the check of the conversation's last answer. Further members need a
+// consent, which `checked` then has. REQUIRES: ChooseMembers has applied `chosen` to the request.
+ExitCode PrepareCheck(Asking& asking, EarlierConversation& checked, Naming naming,
+                      const MemberOptions& chosen, InquiryRequest& request);
+
+// Adds the check's findings to the conversation, and stores it. With an id, that is the last
+// conversation, if it has the checked answer. Its receivers stay as they are. No value if it has
+// added none.
+std::optional<EarlierConversation> AddFindings(const Asking& asking, EarlierConversation checked,
+                                               Naming naming, const InquiryResult& result);
 
 }  // namespace decentd

@@ -1,5 +1,6 @@
 #include "tools/decentctl/asking/earlier_conversation.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -130,6 +131,16 @@ std::optional<EarlierConversation> DecodeAnswered(const std::string& bytes) {
   return conversation;
 }
 
+// REQUIRES: the text lacks the findings.
+void AddCheck(CheckOfConversation check, EarlierConversation& conversation) {
+  std::vector<ChatMessage>& messages = conversation.text.Edit();
+  for (const CheckTurns& one : check.turns) AppendFindings(one, messages);
+  const SentTurn checks{SentTurn::Kind::kCheck, {check.consented}};
+  conversation.text =
+      Transcript::Stored(std::move(messages), AudienceAfter(conversation.receivers(), checks));
+  conversation.check = std::move(check);
+}
+
 }  // namespace
 
 EarlierConversation ConversationOf(const SharedProof& proof) {
@@ -143,7 +154,17 @@ EarlierConversation ConversationOf(const SharedProof& proof) {
   }
   earlier.is_text = !IsBlank(reply) && !proof->query.review && !AssuranceOf(*proof);
   earlier.is_solo = IsSolo(proof->query);
+  earlier.round = proof->round;
+  if (proof->aggregate) earlier.turns.answered = proof->bytes;
   return earlier;
+}
+
+EarlierConversation WithCheck(const EarlierConversation& conversation, CheckOfConversation check) {
+  EarlierConversation changed = conversation;
+  changed.text.Edit().resize(conversation.WithoutCheck().size());
+  changed.turns.last() = EncodeWithCheck({SplitCheck(changed.turns.last()).answer_bytes, check});
+  AddCheck(std::move(check), changed);
+  return changed;
 }
 
 std::string FindingsToContinue(const RoundReport& report) {
@@ -176,7 +197,8 @@ std::string EncodeStopped(const std::string& body, const Audience& audience,
   return WithChecksum(kStoppedStart, out);
 }
 
-std::string EncodeWithCheck(const std::string& answer_bytes, const CheckOfConversation& check) {
+std::string EncodeWithCheck(const CheckedBytes& parts) {
+  const auto& [answer_bytes, check] = parts;
   if (check.consented.empty() && check.turns.empty()) return answer_bytes;
   ByteWriter out;
   WriteStoredChoice(check.consented, out);
@@ -189,25 +211,45 @@ std::string EncodeWithCheck(const std::string& answer_bytes, const CheckOfConver
   return WithChecksum(kCheckedStart, out);
 }
 
-std::optional<EarlierConversation> DecodeConversation(const std::string& bytes) {
-  CheckOfConversation check;
-  std::string answer_bytes = bytes;
-  if (std::optional<ByteReader> in = AfterChecksum(kCheckedStart, bytes)) {
-    check.consented = ReadStoredChoice(*in);
-    check.turns = {{kAskForCheck, ReadLongText(*in)}};
-    answer_bytes = ReadLongText(*in);
-    while (in->ok() && !in->AtEnd()) check.turns.push_back({ReadLongText(*in), ReadLongText(*in)});
-    std::erase_if(check.turns, [](const CheckTurns& one) { return one.findings.empty(); });
+CheckedBytes SplitCheck(const std::string& bytes) {
+  std::optional<ByteReader> in = AfterChecksum(kCheckedStart, bytes);
+  if (!in) return {bytes};
+  CheckOfConversation check{ReadStoredChoice(*in)};
+  check.turns = {{kAskForCheck, ReadLongText(*in)}};
+  std::string answer_bytes = ReadLongText(*in);
+  while (in->ok() && !in->AtEnd()) check.turns.push_back({ReadLongText(*in), ReadLongText(*in)});
+  std::erase_if(check.turns, [](const CheckTurns& one) { return one.findings.empty(); });
+  return {std::move(answer_bytes), std::move(check)};
+}
+
+void StoredTurns::DropConsent() {
+  for (std::string* part : {&answered, &stopped}) {
+    CheckedBytes split = SplitCheck(*part);
+    split.check.consented.clear();
+    *part = EncodeWithCheck(split);
   }
-  std::optional<EarlierConversation> conversation = DecodeAnswered(answer_bytes);
+}
+
+std::optional<StoredTurns> WithoutLastTurn(const EarlierConversation& conversation) {
+  if (CheckOfConversation check = conversation.check; !check.turns.empty()) {
+    check.turns.pop_back();
+    return WithCheck(conversation, std::move(check)).turns;
+  }
+  std::vector<ChatMessage> messages = conversation.messages();
+  if (!messages.empty()) messages.pop_back();
+  while (!messages.empty() && messages.back().role != "assistant") messages.pop_back();
+  if (messages.empty()) return StoredTurns();
+  const auto has_pictures = [](const ChatMessage& message) { return !message.images.empty(); };
+  if (std::ranges::any_of(messages, has_pictures)) return std::nullopt;
+  return StoredTurns{EncodeConversation(messages, conversation.receivers())};
+}
+
+std::optional<EarlierConversation> DecodeConversation(StoredTurns turns) {
+  CheckedBytes split = SplitCheck(turns.last());
+  std::optional<EarlierConversation> conversation = DecodeAnswered(split.answer_bytes);
   if (!conversation) return std::nullopt;
-  std::vector<ChatMessage>& messages = conversation->text.Edit();
-  for (const CheckTurns& one : check.turns) AppendFindings(one, messages);
-  const SentTurn checks{SentTurn::Kind::kCheck, {check.consented}};
-  conversation->text =
-      Transcript::Stored(std::move(messages), AudienceAfter(conversation->receivers(), checks));
-  conversation->check = std::move(check);
-  conversation->answer_bytes = std::move(answer_bytes);
+  AddCheck(std::move(split.check), *conversation);
+  conversation->turns = std::move(turns);
   return conversation;
 }
 

@@ -1,8 +1,7 @@
-// The start of a follow-up, and its file. The file is the proof of the last answer, so it outlives
-// the nodes' rounds. A review can have many proofs, so its file has the messages and a checksum.
+// The start of a follow-up, and its stored form. That is the proof of the last answer, so it
+// outlives the nodes' rounds. A review can have many proofs, so it has the messages and a checksum.
 // An accepted proposal has a mark, and the proof of its second pass. A stopped question has its
-// query, its receivers and the shown text. After a check, the file has a CheckOfConversation around
-// any of these.
+// query, its receivers and the shown text. A check puts a CheckOfConversation around any of these.
 #pragma once
 
 #include <optional>
@@ -13,7 +12,6 @@
 #include "node/questions/asking/inquiry.h"
 #include "node/questions/asking/transcript.h"
 #include "node/questions/report/round_report.h"
-#include "tools/decentctl/asking/question_log.h"
 
 namespace decentd {
 
@@ -28,6 +26,28 @@ struct CheckOfConversation {
   std::vector<CheckTurns> turns{};  // since the last question, oldest first
 };
 
+// A stored form in its two parts. `answer_bytes`: a proof, or a result of EncodeConversation,
+// EncodeAccepted or EncodeStopped.
+struct CheckedBytes {
+  std::string answer_bytes;
+  CheckOfConversation check{};
+};
+std::string EncodeWithCheck(const CheckedBytes& parts);
+CheckedBytes SplitCheck(const std::string& bytes);
+
+// A conversation as it is stored. Each part is a result of EncodeWithCheck, or empty.
+struct StoredTurns {
+  std::string answered{};  // up to the last answer
+  std::string stopped{};   // the same turns, and the questions that the user has stopped since
+
+  bool empty() const { return answered.empty() && stopped.empty(); }
+  // The part that has all turns.
+  const std::string& last() const { return stopped.empty() ? answered : stopped; }
+  std::string& last() { return stopped.empty() ? answered : stopped; }
+  void DropConsent();
+};
+
+// A conversation that a question can follow. Invariant: `turns` are empty, or decode to the rest.
 struct EarlierConversation {
   // Ends with the delivered answer or the note of held calls, if the round has one of them. The
   // findings of a check follow that answer.
@@ -36,11 +56,10 @@ struct EarlierConversation {
   bool is_text = false;  // its last round has delivered a text, without calls or a review
   bool is_solo = false;  // its last round has asked decent-solo
   CheckOfConversation check{};
-  std::string answer_bytes{};  // its file without `check`
+  StoredTurns turns{};
+  std::optional<RoundId> round{};  // of its last answer, if that is the reply of a round
   // The position of the last question in `text`, if the user has stopped it.
   std::optional<size_t> stopped{};
-  Doubt doubt = Doubt::kNone;  // a conversation that the user names by its id has none
-  bool is_widened = false;     // a person has just agreed to send it to further members
 
   const std::vector<ChatMessage>& messages() const { return text.messages(); }
   const Audience& receivers() const { return text.receivers().value(); }
@@ -49,6 +68,8 @@ struct EarlierConversation {
   }
 };
 EarlierConversation ConversationOf(const SharedProof& proof);
+// The same conversation after a change of its `check`. REQUIRES: it has stored turns.
+EarlierConversation WithCheck(const EarlierConversation& conversation, CheckOfConversation check);
 
 // Empty if the judges could not check the text, so that the user can try again. REQUIRES: a check.
 std::string FindingsToContinue(const RoundReport& report);
@@ -60,9 +81,10 @@ std::string EncodeAccepted(const CheckedBundle& second);
 // `body`: of the signed query. `text`: the part of a solo's answer that the user has seen.
 std::string EncodeStopped(const std::string& body, const Audience& audience,
                           const std::string& text);
-// `answer_bytes`: a proof, or the result of one of these three functions.
-std::string EncodeWithCheck(const std::string& answer_bytes, const CheckOfConversation& check);
-// Reads all kinds of files. No value if the file is damaged.
-std::optional<EarlierConversation> DecodeConversation(const std::string& bytes);
+// The same conversation without its last question or check. No value if the rest has pictures,
+// which only a proof stores.
+std::optional<StoredTurns> WithoutLastTurn(const EarlierConversation& conversation);
+// No value if the turns are damaged.
+std::optional<EarlierConversation> DecodeConversation(StoredTurns turns);
 
 }  // namespace decentd

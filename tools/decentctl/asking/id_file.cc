@@ -34,8 +34,8 @@ std::vector<std::string> ValuesOfFlags(const std::vector<std::string_view>& word
 void ClearIdFile(const std::vector<std::string_view>& words) {
   const auto end_of_options = std::ranges::find(words, "--");
   if (std::find(words.begin(), end_of_options, "--estimate") != end_of_options) return;
-  const std::vector<std::string> inputs =
-      ValuesOfFlags(words, {"--file", "--answer-file", "--image", "--tools", "--config"});
+  const std::vector<std::string> inputs = ValuesOfFlags(
+      words, {"--file", "--answer-file", "--image", "--tools", "--schema", "--config"});
   for (const std::string& file : ValuesOfFlags(words, {"--id-file"})) {
     std::error_code ignored;
     if (!std::filesystem::is_regular_file(file, ignored)) continue;

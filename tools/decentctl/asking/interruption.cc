@@ -18,6 +18,7 @@ void OnCtrlC(int /*signal*/, siginfo_t* info, void* /*context*/) {
   }
   const int of_table = ctrl_c_by_person ? 2 : 0;
   if (++ctrl_c_count <= (ctrl_c_delays == Interruption::Delays::kOne ? 1 : of_table)) return;
+  if (ctrl_c_delays == Interruption::Delays::kAll) return;
   signal(SIGINT, SIG_DFL);
   raise(SIGINT);
 }
@@ -41,5 +42,10 @@ Interruption::~Interruption() {
 
 int Interruption::Count() { return ctrl_c_count; }
 bool Interruption::ByPerson() { return ctrl_c_by_person; }
+
+void Interruption::Dismiss() {
+  ctrl_c_count = 0;
+  ctrl_c_by_person = false;
+}
 
 }  // namespace decentd

@@ -10,7 +10,7 @@ namespace decentd {
 
 class Interruption {
  public:
-  enum class Delays : uint8_t { kOne, kTwoOfPerson };  // signals
+  enum class Delays : uint8_t { kOne, kTwoOfPerson, kAll };  // signals
 
   explicit Interruption(Delays delays = Delays::kOne);
   // After Ctrl-C, ends the program by that signal, so that a shell also stops its loop.
@@ -21,6 +21,8 @@ class Interruption {
   static int Count();
   // Whether a signal came from the keyboard.
   static bool ByPerson();
+  // Forgets the signals so far, so the program continues.
+  static void Dismiss();
 
  private:
   struct sigaction before_ {};

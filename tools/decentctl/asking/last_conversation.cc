@@ -2,249 +2,215 @@
 
 #include <unistd.h>
 
-#include <algorithm>
-#include <ranges>
+#include <random>
 #include <utility>
 
-#include "crypto/keyfile.h"
-#include "node/base/process/file_lock.h"
 #include "node/base/text/text.h"
-#include "node/config/files.h"
-#include "node/core/limits.h"
-#include "tools/decentctl/asking/conversation_files.h"
-#include "tools/decentctl/asking/question_file.h"
-#include "tools/decentctl/asking/terminal_id.h"
-#include "tools/decentctl/base/site.h"
-#include "tools/decentctl/base/state_folder.h"
+#include "node/core/check.h"
+#include "tools/decentctl/asking/unix_session.h"
+#include "tools/decentctl/base/council_choice.h"
+#include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/cluster/locked_folder.h"
-#include "tools/decentctl/stored/conversations.h"
 
 namespace decentd {
 namespace {
 
-namespace fs = std::filesystem;
-
-constexpr std::string_view kTerminalPlace = "terminal-";
 constexpr char kLateAnswer[] = "a later question has replaced its conversation";
 
-bool HasConversationAt(const std::string& stem) {
-  return up::Exists(stem + kStoppedEnding) || up::Exists(stem + kConversationEnding);
+// They work in any folder. REQUIRES: the setup has a client.yaml.
+std::string FlagsOfCouncil(const OnlineOptions& options, const OnlineSetup& setup) {
+  const auto whole = [](const std::string& path) { return up::CouncilFolder(path).value_or(path); };
+  const up::fs::path client = whole(SelectedClientFile(options.config));
+  const up::fs::path folder = up::FolderNamedBy(client);
+  std::string flags =
+      folder.empty() ? "--config " + up::ShellWord(client) : "--dir " + up::ShellWord(folder);
+  if (!options.roster.empty()) Append(flags, " --roster ", up::ShellWord(whole(options.roster)));
+  if (setup.roster) return flags;
+  for (const std::string& node : options.nodes) Append(flags, " --node ", up::ShellWord(node));
+  return flags;
+}
+
+std::string NewQuestionMark() {
+  std::random_device random;
+  return Concat(random(), "-", random(), "-", random());
 }
 
 }  // namespace
 
-LastConversation::LastConversation(const OnlineSetup& setup)
-    : origin_(OriginOfCommand()), question_(OwnQuestionId()) {
-  if (UserStateFolder().empty() || !setup.config) return;
-  const PublicKey client = ReadKeyFileInfo(setup.config->key).value_or(KeyFileInfo{}).public_key;
-  std::error_code ignored;
-  std::string way;
-  if (setup.roster) {
-    way = fs::relative(setup.roster_file, setup.config->key, ignored);
-  } else {
-    for (const auto& node : setup.clients) Append(way, " ", node->url());
-  }
-  folder_ = FolderOfConversations() / NameOfCouncil(client, way);
-  if (const std::string id = IdOfTerminal(); !id.empty()) places_ = {Concat(kTerminalPlace, id)};
+LastConversation::LastConversation(const OnlineOptions& options, const OnlineSetup& setup)
+    : folder_(FolderOfConversations(setup)),
+      names_council_(!options.config.empty() || !options.roster.empty() || !options.nodes.empty()) {
+  if (folder_.empty()) return;
+  if (const std::string id = IdOfSession(); !id.empty()) places_ = {kPlaceOfSession + id};
   places_.emplace_back(kLatestPlace);
-  if (!Exists()) AdoptSingleConversation(folder_, client, setup);
+  flags_ = FlagsOfCouncil(options, setup);
 }
 
-std::string LastConversation::StemOf(const std::string& place) const {
-  return Concat(folder_.string(), "/", place);
+std::filesystem::path LastConversation::FileAt(const std::string& place) const {
+  return folder_ / (place + kConversationEnding);
 }
 
-std::string LastConversation::ConversationFile() const {
-  if (folder_.empty()) return "";
-  for (const std::string& place : places_) {
-    for (const char* ending : {kStoppedEnding, kConversationEnding}) {
-      if (up::Exists(StemOf(place) + ending)) return StemOf(place) + ending;
-    }
-  }
-  return StemOf(kLatestPlace) + kConversationEnding;
+std::string LastConversation::OpenPlace() const {
+  const std::string& own = places_.front();
+  const bool has_asked = up::Exists(FileAt(own)) || (!names_council_ && ReadLastCouncil(own)) ||
+                         ReadConversationFile(FileAt(own)).ok();
+  return has_asked ? own : kLatestPlace;
 }
 
-std::vector<std::string> LastConversation::CopiesOfConversation() const {
-  const fs::path own = ConversationFile();
-  const auto read = [](const fs::path& file) {
-    return ReadFileBytes(file, 2 * limits::kMaxBundleBytes).value_or(file.string());
-  };
-  const std::string bytes = read(own);
-  std::vector<std::string> copies;
-  std::error_code ignored;
-  for (const fs::directory_entry& file : fs::directory_iterator(folder_, ignored)) {
-    const fs::path& path = file.path();
-    if (path.extension() == own.extension() && read(path) == bytes) copies.push_back(path);
-  }
-  return copies;
+std::optional<LastCouncil> LastConversation::OtherCouncil() const {
+  if (folder_.empty() || names_council_) return std::nullopt;
+  std::optional<LastCouncil> last = ReadLastCouncil(OpenPlace());
+  if (last && last->name == folder_.filename()) return std::nullopt;
+  return last;
 }
 
-bool LastConversation::HasPlace(const NotedQuestion& question, const std::string& place) const {
-  return question.council == folder_.filename() &&
-         (place == kLatestPlace || question.origin.session == origin_.session);
-}
-
-std::optional<OpenQuestion> LastConversation::FindOpenQuestion() const {
-  if (folder_.empty()) return std::nullopt;
-  const QuestionLog log = ReadQuestionLog();
-  for (const std::string& place : places_) {
-    for (const NotedQuestion& one : std::views::reverse(QuestionsBefore(log, question_, origin_))) {
-      if (!HasPlace(one, place)) continue;
-      if (one.round) return OpenQuestion{one.id, *one.round};
-      if (one.answer) return std::nullopt;
-    }
-    if (const auto round = OpenRoundOfMarks(StemOf(place))) return OpenQuestion{0, *round};
-    if (HasConversationAt(StemOf(place))) break;
-  }
-  return std::nullopt;
-}
-
-LastConversation LastConversation::InPlaceOf(const OpenQuestion& open) const {
-  LastConversation other = *this;
-  other.question_ = open.id;
-  other.awaited_ = open.round;
-  return other;
-}
-
-bool LastConversation::Exists() const { return up::Exists(ConversationFile()); }
-
-absl::StatusOr<EarlierConversation> LastConversation::Load() const {
+absl::StatusOr<ConversationFile> LastConversation::Read(Consent consent) const {
   if (folder_.empty()) {
     return absl::NotFoundError(
         "conversations need a client, which 'decentctl client init' creates, and HOME or "
         "XDG_STATE_HOME");
   }
-  if (!Exists()) {
-    const bool writable = MakeFolders(folder_).ok() && access(folder_.c_str(), W_OK) == 0;
+  // In such a folder, the files would lack the later questions.
+  if (!MakeFolders(folder_).ok() || access(folder_.c_str(), W_OK) != 0) {
+    return absl::NotFoundError(Concat("cannot store conversations in ", folder_.string(),
+                                      "; make the folder writable, or set XDG_STATE_HOME"));
+  }
+  const Descriptor lock = LockConversations();
+  const std::string place = OpenPlace();
+  absl::StatusOr<ConversationFile> file = ReadConversationFile(FileAt(place));
+  if (absl::IsNotFound(file.status())) {
     return absl::NotFoundError(
-        writable ? "no earlier conversation with this council; ask a new question first"
-                 : Concat("cannot store conversations in ", folder_.string(),
-                          "; make the folder writable, or set XDG_STATE_HOME"));
+        "no earlier conversation with this council; ask a new question first");
   }
-  const Descriptor lock = LockFolder(FolderOfConversations());
-  const std::string file = ConversationFile();
-  const absl::StatusOr<std::string> bytes = ReadFileBytes(file, 2 * limits::kMaxBundleBytes);
-  if (!bytes.ok()) return bytes.status();
-  std::optional<EarlierConversation> conversation = DecodeConversation(*bytes);
-  if (!conversation) {
-    return absl::DataLossError(Concat("the last conversation in ", file,
-                                      " is damaged; ask without --continue to begin a new one"));
+  if (file.ok() && place == kLatestPlace && consent == Consent::kOfSession)
+    file->turns.DropConsent();
+  return file;
+}
+
+absl::StatusOr<EarlierConversation> LastConversation::Decode(StoredTurns turns) const {
+  if (turns.empty()) {
+    return absl::NotFoundError(
+        "your last question has no stored answer; ask it again, or name an earlier answer by its "
+        "id, which 'decentctl rounds' lists");
   }
-  const QuestionLog log = ReadQuestionLog();
-  const FoundAnswer found{folder_.filename(), Sha256(conversation->answer_bytes),
-                          conversation->receivers().members};
-  conversation->doubt = DoubtAbout(found, QuestionsBefore(log, question_, origin_), origin_);
-  return *std::move(conversation);
+  std::optional<EarlierConversation> conversation = DecodeConversation(std::move(turns));
+  if (conversation) return *std::move(conversation);
+  return absl::DataLossError(Concat("the last conversation in ", FileAt(OpenPlace()).string(),
+                                    " is damaged; ask without --continue to begin a new one"));
 }
 
-void LastConversation::NoteConfirmation(const EarlierConversation& conversation) const {
-  if (question_ != 0) return ChangeQuestion([](NotedQuestion& own) { own.is_confirmed = true; });
-  if (folder_.empty()) return;
-  AppendQuestion({.origin = origin_,
-                  .council = folder_.filename(),
-                  .receivers = conversation.receivers().members,
-                  .answer = Sha256(conversation.answer_bytes),
-                  .is_confirmed = true});
+absl::StatusOr<EarlierConversation> LastConversation::Load(Consent consent) const {
+  absl::StatusOr<ConversationFile> file = Read(consent);
+  if (!file.ok()) return file.status();
+  return Decode(std::move(file->turns));
 }
 
-void LastConversation::ChangeQuestion(const std::function<void(NotedQuestion&)>& change) const {
-  if (folder_.empty() || question_ == 0) return;
-  const Descriptor lock = LockFolder(FolderOfConversations());
-  QuestionLog log = ReadQuestionLog();
-  const auto own = std::ranges::find(log, question_, &NotedQuestion::id);
-  if (own == log.end() || (awaited_ && own->round != awaited_)) return;
-  change(*own);
-  WriteQuestionLog(log);
+absl::Status LastConversation::Begin(const StoredTurns& before) {
+  if (folder_.empty() || !MakeFolders(folder_).ok()) return absl::OkStatus();  // Read reports it
+  const Descriptor lock = LockConversations();
+  mark_ = NewQuestionMark();
+  absl::Status status;
+  for (const std::string& place : places_) {
+    // After a crash between the two, the place must not have an older conversation of this council.
+    const absl::Status written = WriteConversationFile(FileAt(place), {before, *mark_});
+    if (!written.ok()) ClearConversationFile(FileAt(place)).IgnoreError();
+    WriteLastCouncil(place, {folder_.filename(), flags_});
+    status.Update(written);
+  }
+  RemoveClosedSessions(folder_);
+  return status;
 }
 
-void LastConversation::NoteReceivers(const MemberList& receivers) const {
-  ChangeQuestion([&](NotedQuestion& own) {
-    own.council = folder_.filename();
-    own.receivers = receivers;
-  });
+absl::Status LastConversation::Replace(const StoredTurns& turns) const {
+  LastConversation copy = *this;
+  const absl::Status begun = copy.Begin(turns);
+  return copy.mark_ ? begun : Read().status();
+}
+
+LastConversation LastConversation::InPlaceOf(const ConversationFile& open) const {
+  LastConversation other = *this;
+  other.mark_ = open.mark;
+  other.awaited_ = open.round;
+  return other;
+}
+
+std::optional<ConversationFile> LastConversation::OwnFileAt(const std::string& place) const {
+  absl::StatusOr<ConversationFile> file = ReadConversationFile(FileAt(place));
+  if (!file.ok() || file->mark != mark_ || (awaited_ && file->round != awaited_))
+    return std::nullopt;
+  return *std::move(file);
 }
 
 void LastConversation::NoteRound(const std::optional<RoundId>& round) const {
-  ChangeQuestion([&](NotedQuestion& own) {
-    own.round = round;
-    own.answer.reset();
-  });
-}
-
-absl::Status LastConversation::Store(const std::string& answer_bytes,
-                                     const CheckOfConversation& check, bool is_stopped) const {
-  if (folder_.empty()) return absl::NotFoundError("found no home folder");
-  if (absl::Status made = MakeFolders(folder_); !made.ok()) return made;
-  const Descriptor lock = LockFolder(FolderOfConversations());
-  QuestionLog log = ReadQuestionLog();
-  const auto own = std::ranges::find(log, question_, &NotedQuestion::id);
-  if (own != log.end() && awaited_ && own->round != awaited_)
-    return absl::AbortedError(kLateAnswer);
-  const std::string bytes = EncodeWithCheck(answer_bytes, check);
+  if (!mark_) return;
+  const Descriptor lock = LockConversations();
   for (const std::string& place : places_) {
-    const bool is_late = std::any_of(own, log.end(), [&](const NotedQuestion& later) {
-      return later.id != question_ && later.answer && HasPlace(later, place);
-    });
-    if (is_late && place == places_.front()) return absl::AbortedError(kLateAnswer);
-    if (is_late) continue;
-    const std::string stem = StemOf(place);
-    const std::string file = stem + (is_stopped ? kStoppedEnding : kConversationEnding);
-    if (absl::Status saved = ReplaceFile(file, bytes, 0600); !saved.ok()) return saved;
-    if (!is_stopped) unlink((stem + kStoppedEnding).c_str());
-    RemoveMarks(stem);
+    std::optional<ConversationFile> file = OwnFileAt(place);
+    if (!file || std::exchange(file->round, round) == round) continue;
+    WriteConversationFile(FileAt(place), *file).IgnoreError();  // Store reports a full disk
   }
-  ForgetClosedTerminals();
-  if (own == log.end()) return absl::OkStatus();
-  own->round.reset();
-  own->answer = Sha256(answer_bytes);
-  if (own->receivers.empty()) {  // without a trusted roster, only the answer names them
-    if (const auto stored = DecodeConversation(bytes)) own->receivers = stored->receivers().members;
-  }
-  WriteQuestionLog(log);
-  return absl::OkStatus();
 }
 
-absl::Status LastConversation::ForgetStopped(bool keeps_own) const {
-  const std::string own = ConversationFile();
-  if (!own.ends_with(kStoppedEnding)) {
-    return absl::NotFoundError("the conversation ends with no stopped question");
-  }
-  for (const std::string& file : CopiesOfConversation()) {
-    if (keeps_own && file == own) continue;
-    std::error_code error;
-    fs::remove(file, error);
-    if (error) return absl::InternalError(Concat("cannot remove ", file, ": ", error.message()));
-    RemoveMarks(file.substr(0, file.rfind(kStoppedEnding)));
-  }
-  // The round of an open follow-up would bring the turns back.
-  if (const auto open = FindOpenQuestion()) InPlaceOf(*open).NoteRound(std::nullopt);
-  return absl::OkStatus();
-}
-
-absl::Status LastConversation::Amend(const EarlierConversation& checked) const {
-  const absl::StatusOr<EarlierConversation> present = Load();
-  if (!present.ok()) return present.status();
-  if (present->answer_bytes != checked.answer_bytes) return absl::AbortedError(kLateAnswer);
-  const std::string bytes = EncodeWithCheck(checked.answer_bytes, checked.check);
+absl::Status LastConversation::Store(const StoredTurns& turns) const {
+  if (!mark_) return absl::AbortedError("the question has no file");
+  const Descriptor lock = LockConversations();
   absl::Status status;
-  for (const std::string& file : CopiesOfConversation()) {
-    status.Update(ReplaceFile(file, bytes, 0600));
+  for (const std::string& place : places_) {
+    if (OwnFileAt(place)) {
+      status.Update(WriteConversationFile(FileAt(place), {turns, *mark_}));
+    } else if (place == places_.front()) {
+      status.Update(absl::AbortedError(kLateAnswer));
+    }
   }
   return status;
 }
 
-void LastConversation::ForgetClosedTerminals() const {
-  std::error_code ignored;
-  const auto oldest = fs::file_time_type::clock::now() - kLifeOfForeignTerminal;
-  for (const fs::directory_entry& file : fs::directory_iterator(folder_, ignored)) {
-    const std::string name = file.path().filename();
-    if (!name.starts_with(kTerminalPlace)) continue;
-    const TerminalState state = StateOfTerminal(Split(name, '.')[0].substr(kTerminalPlace.size()));
-    if (state == TerminalState::kClosed ||
-        (state == TerminalState::kElsewhere && file.last_write_time(ignored) < oldest)) {
-      fs::remove(file, ignored);
-    }
+absl::Status LastConversation::ForgetStopped(const StoredTurns& turns) const {
+  Require(!turns.stopped.empty(), "the conversation ends with a stopped question");
+  const Descriptor lock = LockConversations();
+  const std::string stopped = SplitCheck(turns.stopped).answer_bytes;
+  absl::Status status;
+  for (const std::filesystem::path& path : ListConversationFiles(folder_)) {
+    const absl::StatusOr<ConversationFile> file = ReadConversationFile(path);
+    if (!file.ok() || SplitCheck(file->turns.stopped).answer_bytes != stopped) continue;
+    // Without its mark, an open follow-up cannot bring the turns back.
+    status.Update(WriteConversationFile(path, {.turns = {.answered = file->turns.answered}}));
   }
+  return status;
+}
+
+absl::Status LastConversation::Amend(const EarlierConversation& checked) const {
+  if (folder_.empty()) return absl::AbortedError("the conversation has no file");
+  const Descriptor lock = LockConversations();
+  const std::string answer = SplitCheck(checked.turns.last()).answer_bytes;
+  absl::Status status;
+  bool is_stored = false;
+  for (const std::filesystem::path& path : ListConversationFiles(folder_)) {
+    absl::StatusOr<ConversationFile> copy = ReadConversationFile(path);
+    if (!copy.ok()) continue;
+    CheckedBytes split = SplitCheck(copy->turns.last());
+    if (split.answer_bytes != answer) continue;
+    split.check = {JoinedAudience({split.check.consented}, {checked.check.consented}).members,
+                   checked.check.turns};
+    copy->turns.last() = EncodeWithCheck(split);
+    status.Update(WriteConversationFile(path, *copy));
+    is_stored = true;
+  }
+  if (!is_stored) return absl::AbortedError(kLateAnswer);
+  // The next follow-up in this session means these findings, whatever other sessions ask.
+  if (const std::string& own = places_.front(); own != OpenPlace()) {
+    status.Update(WriteConversationFile(FileAt(own), {checked.turns}));
+    WriteLastCouncil(own, {folder_.filename(), flags_});
+  }
+  return status;
+}
+
+LastConversation BeginWithoutNodes(const OnlineOptions& options) {
+  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
+  if (!setup.ok()) return {};
+  LastConversation last(options, *setup);
+  last.Begin({}).IgnoreError();  // Store reports a full disk
+  return last;
 }
 
 }  // namespace decentd

@@ -1,78 +1,72 @@
-// A user's last conversations with one council, for `ask --continue`. Each change goes to two
-// places: that of the terminal, and the latest one. A command reads its terminal's place if this
-// has anything, and otherwise the latest one.
+// A user's last conversation, for `ask --continue` and `check`. Each change goes to two places:
+// that of the Unix session, and the latest one. A command reads its session's place if this has had
+// a conversation, and otherwise the latest one.
+//
+// This choice decides only the context of new words. Their command names their receivers (ADR 26).
 #pragma once
 
 #include <filesystem>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/decentctl/asking/earlier_conversation.h"
-#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/asking/conversation_files.h"
 
 namespace decentd {
 
-// A question whose command has not stored an answer yet.
-struct OpenQuestion {
-  uint64_t id = 0;  // as in the log, or 0 for the mark of an earlier release
-  RoundId round;
-};
-
-// Several processes can use the same conversation. It ends with the answer to the last question.
+// The last conversation as one question sees it. Several processes can use the same files.
 class LastConversation {
  public:
-  // The client's key and the way from it to the roster identify a council. They outlive its
-  // upgrades, and a move of the home folder.
-  explicit LastConversation(const OnlineSetup& setup);
+  // Stores nothing, and finds nothing.
+  LastConversation() = default;
+  LastConversation(const OnlineOptions& options, const OnlineSetup& setup);
 
-  // Has only this council's files. Empty without a home folder or a client.yaml.
-  const std::filesystem::path& folder() const { return folder_; }
+  // A value if the command names no council, and the last question has gone to another one.
+  std::optional<LastCouncil> OtherCouncil() const;
 
-  // NOT_FOUND or DATA_LOSS, with advice.
-  absl::StatusOr<EarlierConversation> Load() const;
-  bool Exists() const;
-  // A person has seen its title, and lets this command use it. A check thereby becomes a question.
-  void NoteConfirmation(const EarlierConversation& conversation) const;
-  // No value unless its answer would replace the conversation that Load reads.
-  std::optional<OpenQuestion> FindOpenQuestion() const;
-  // The next three functions concern this command's question. In the result, they concern `open`.
-  LastConversation InPlaceOf(const OpenQuestion& open) const;
+  // A consent to checks counts for the session's own conversation, or if an id names its text.
+  enum class Consent : uint8_t { kOfSession, kOfAnySession };
+  // NOT_FOUND, with advice.
+  absl::StatusOr<ConversationFile> Read(Consent consent = Consent::kOfSession) const;
+  // The turns of Read. NOT_FOUND or DATA_LOSS, with advice.
+  absl::StatusOr<EarlierConversation> Decode(StoredTurns turns) const;
+  absl::StatusOr<EarlierConversation> Load(Consent consent = Consent::kOfSession) const;
 
-  void NoteReceivers(const MemberList& receivers) const;
+  // Makes this command's question the last one. It follows `before`, which is empty for a new
+  // conversation. The conversation before it is gone, even if the disk is full.
+  absl::Status Begin(const StoredTurns& before);
+  // The same without a question. It fails if conversations have no folder.
+  absl::Status Replace(const StoredTurns& turns) const;
+  // In the result, the next two functions concern the question of this file, while its round is
+  // open.
+  LastConversation InPlaceOf(const ConversationFile& open) const;
   // No value if the question will have no answer.
   void NoteRound(const std::optional<RoundId>& round) const;
-  // The first two arguments are those of EncodeWithCheck. Each write is atomic, and only the user
-  // can read the files. ABORTED if a later question has stored its answer first. After a stop, the
-  // conversation before it stays until the next answer.
-  absl::Status Store(const std::string& answer_bytes, const CheckOfConversation& check = {},
-                     bool is_stopped = false) const;
+  // Ends the question. ABORTED if a later one has begun.
+  absl::Status Store(const StoredTurns& turns) const;
 
-  // Returns to the conversation before all stopped questions. NOT_FOUND if the last one is none.
-  // `keeps_own`: only other places lose their copy, because the next question replaces this one.
-  absl::Status ForgetStopped(bool keeps_own = false) const;
-  // Replaces the checks of the conversation that Load reads. ABORTED if that is another
-  // conversation by now.
+  // Removes these stopped turns from all places.
+  absl::Status ForgetStopped(const StoredTurns& turns) const;
+  // Gives each copy of this conversation its present checks. ABORTED if no place has it any more.
   absl::Status Amend(const EarlierConversation& checked) const;
 
  private:
-  // The path of a place's files, without their endings.
-  std::string StemOf(const std::string& place) const;
-  std::string ConversationFile() const;
-  // ConversationFile, and the files of other places with the same content.
-  std::vector<std::string> CopiesOfConversation() const;
-  // Whether this question stores its answer at the place.
-  bool HasPlace(const NotedQuestion& question, const std::string& place) const;
-  void ChangeQuestion(const std::function<void(NotedQuestion&)>& change) const;
-  void ForgetClosedTerminals() const;
+  std::filesystem::path FileAt(const std::string& place) const;
+  // The place that a command reads.
+  std::string OpenPlace() const;
+  // No value unless the place still has this question.
+  std::optional<ConversationFile> OwnFileAt(const std::string& place) const;
 
   std::filesystem::path folder_;
-  std::vector<std::string> places_;  // the terminal's comes first
-  CommandOrigin origin_;
-  uint64_t question_;                 // its id in the log
+  std::vector<std::string> places_;  // the session's comes first
+  bool names_council_ = false;
+  std::string flags_;                 // as in LastCouncil
+  std::optional<std::string> mark_;   // no value before Begin
   std::optional<RoundId> awaited_{};  // of InPlaceOf; the question's own command can be ahead of it
 };
+
+// Begins a new conversation for a command that has not reached its council yet.
+LastConversation BeginWithoutNodes(const OnlineOptions& options);
 
 }  // namespace decentd

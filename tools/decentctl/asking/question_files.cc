@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "node/base/text/encoding.h"
 #include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/questions/documents/document.h"
@@ -13,26 +14,14 @@
 namespace decentd {
 namespace {
 
-// Other members need not learn the user's folders, unless only these tell two files apart.
-std::string NameForModels(const std::filesystem::path& path, const std::vector<std::string>& all) {
-  const auto has_name = [&](const std::filesystem::path& other) {
-    return other.filename() == path.filename();
-  };
-  const bool is_unique = std::ranges::count_if(all, has_name) == 1;
-  return path.is_absolute() && is_unique ? path.filename() : path;
-}
-
-absl::StatusOr<Document> ReadAttachedFile(const Context& context, const std::string& path,
-                                          const EncodingOption& named, bool is_only_text,
-                                          LineNumbers numbers) {
-  absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
-  if (!bytes.ok()) return bytes.status();
-  const EncodingOption encoding = is_only_text ? named : EncodingAmongTexts(*bytes, named);
-  absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding.value_or(""));
-  if (!file.ok()) return ErrorOfUserText(path, file.status(), encoding);
-  LeaveOutEncodedPictures(*file, numbers);
-  for (const DocumentWarning& one : file->warnings) context.Warn(Concat(path, " ", one.message));
-  return file;
+// Whether the bytes begin like a text that its conversion to UTF-8 does not shorten.
+bool BeginsLikeNarrowText(std::string_view bytes, const EncodingOption& encoding) {
+  constexpr size_t kHeadBytes = 4096;
+  const std::string head(Utf8Prefix(bytes, kHeadBytes));
+  if (HasWideMark(head) || head.find('\0') != head.npos) return false;
+  const auto no_document = [](const std::string&) { return absl::CancelledError(); };
+  const absl::StatusOr<Document> text = ReadDocument(head, "", no_document, encoding.value_or(""));
+  return text.ok() && !text->is_picture() && text->content.size() + kUtf8Mark.size() >= head.size();
 }
 
 // Whether the path, a link on the way, or the file itself has the name of a secret. The folders
@@ -55,32 +44,74 @@ bool LeadsThroughSecretName(const std::string& path, const std::filesystem::path
 
 }  // namespace
 
-absl::StatusOr<Document> ReadUserFile(const Context& context, const std::string& path,
-                                      const EncodingOption& encoding, bool is_only_text) {
-  return ReadAttachedFile(context, path, encoding, is_only_text, LineNumbers::kMayChange);
+absl::Status CheckTextFits(std::string_view name, std::string_view bytes,
+                           const EncodingOption& encoding) {
+  if (bytes.size() <= limits::kMaxQueryBytes || !BeginsLikeNarrowText(bytes, encoding)) {
+    return absl::OkStatus();
+  }
+  Document beginning{"text/plain", std::string(bytes.substr(0, kBytesThatShowLength))};
+  LeaveOutEncodedPictures(beginning);
+  if (beginning.content.size() <= limits::kMaxQueryBytes) return absl::OkStatus();
+  return InvalidArgument(name, " is too long for a question: the limit is ", limits::kMaxQueryBytes,
+                         " bytes; send a part of it");
 }
 
-absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
-                         ChatMessage& question, const EncodingOption& encoding, bool names_all,
-                         bool is_only_text) {
-  std::string& text = question.content;
-  const LineNumbers numbers = names_all ? LineNumbers::kKeep : LineNumbers::kMayChange;
+absl::StatusOr<Document> ConvertUserBytes(const Reporter& reporter, const std::string& name,
+                                          std::string bytes, const FileReading& reading) {
+  if (absl::Status fits = CheckTextFits(name, bytes, reading.encoding); !fits.ok()) return fits;
+  const EncodingOption encoding =
+      reading.is_only_text ? reading.encoding : EncodingAmongTexts(bytes, reading.encoding);
+  absl::StatusOr<Document> file = ReadDocument(std::move(bytes), name, {}, encoding.value_or(""));
+  if (!file.ok()) return ErrorOfUserText(name, file.status(), encoding);
+  if (!reading.keeps_encoded_pictures) {
+    LeaveOutEncodedPictures(*file,
+                            reading.for_review ? LineNumbers::kKeep : LineNumbers::kMayChange);
+  }
+  for (const DocumentWarning& one : file->warnings) reporter.Warn(Concat(name, " ", one.message));
+  return file;
+}
+
+absl::StatusOr<Document> ReadUserFile(const Reporter& reporter, const std::string& path,
+                                      const FileReading& reading) {
+  absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
+  if (!bytes.ok()) return bytes.status();
+  return ConvertUserBytes(reporter, path, *std::move(bytes), reading);
+}
+
+bool AppendDocument(Document document, const std::optional<std::string>& heading,
+                    ChatMessage& question) {
+  std::string &text = question.content, &content = document.content;
+  if (document.is_picture()) {
+    if (heading) Append(text, text.empty() ? "" : "\n\n", DocumentHeading(*heading));
+    const auto position = static_cast<uint32_t>(heading ? text.size() : 0);
+    question.images.push_back({document.type, std::move(content), position});
+    return true;
+  }
+  content.erase(content.find_last_not_of("\r\n") + 1);
+  if (content.empty()) return false;
+  Append(text, text.empty() ? "" : "\n\n", heading ? QuoteDocument(*heading, content) : content);
+  return true;
+}
+
+std::string NameForModels(const std::filesystem::path& path, const std::vector<std::string>& all) {
+  const auto has_name = [&](const std::filesystem::path& other) {
+    return other.filename() == path.filename();
+  };
+  const bool is_unique = std::ranges::count_if(all, has_name) == 1;
+  return path.is_absolute() && is_unique ? path.filename() : path;
+}
+
+absl::Status AppendFiles(const Reporter& reporter, const std::vector<std::string>& paths,
+                         const FileReading& reading, ChatMessage& question) {
   for (const std::string& path : paths) {
-    absl::StatusOr<Document> file =
-        ReadAttachedFile(context, path, encoding, is_only_text, numbers);
+    absl::StatusOr<Document> file = ReadUserFile(reporter, path, reading);
     if (!file.ok()) return file.status();
-    const bool is_named = names_all || paths.size() > 1 || file->type.starts_with("application/");
-    const std::string name = NameForModels(path, paths);
-    std::string& content = file->content;
-    if (file->is_picture()) {
-      if (is_named) Append(text, text.empty() ? "" : "\n\n", DocumentHeading(name));
-      const auto position = static_cast<uint32_t>(is_named ? text.size() : 0);
-      question.images.push_back({file->type, std::move(content), position});
-      continue;
+    std::optional<std::string> heading;
+    if (reading.for_review || paths.size() > 1 || file->type.starts_with("application/")) {
+      heading = NameForModels(path, paths);
     }
-    content.erase(content.find_last_not_of("\r\n") + 1);
-    if (content.empty()) return InvalidArgument(path, " is empty");
-    Append(text, text.empty() ? "" : "\n\n", is_named ? QuoteDocument(name, content) : content);
+    if (!AppendDocument(*std::move(file), heading, question))
+      return InvalidArgument(path, " is empty");
   }
   return absl::OkStatus();
 }

@@ -1,73 +1,91 @@
 #include "tools/decentctl/asking/question_input.h"
 
 #include <re2/re2.h>
-#include <sys/ioctl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <iostream>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "node/base/text/encoding.h"
 #include "node/base/text/text.h"
-#include "node/core/limits.h"
-#include "node/questions/asking/council_models.h"
-#include "node/questions/documents/encoded_pictures.h"
-#include "tools/decentctl/asking/question_files.h"
+#include "node/config/files.h"
+#include "tools/decentctl/asking/standard_input.h"
 #include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
 namespace {
 
-absl::StatusOr<std::string> ReadStandardInput(const Context& context, const AskOptions& options) {
-  std::istream& in = context.in;
-  std::string bytes;
-  for (char block[4096]; in && bytes.size() <= limits::kMaxQueryBytes;) {
-    bytes.append(block, static_cast<size_t>(in.read(block, sizeof block).gcount()));
-  }
-  if (bytes.size() > limits::kMaxQueryBytes) {
-    return InvalidArgument("the question is too long: the limit is ", limits::kMaxQueryBytes,
-                           " bytes");
-  }
-  return DecodeUserText(
-      context, "standard input", bytes,
-      ReadsOneText(options) ? options.encoding : EncodingAmongTexts(bytes, options.encoding));
+constexpr char kNameOfInput[] = "standard input";
+
+bool DemandsInput(const QuestionSources& sources) {
+  return sources.demands_input || sources.words == "-";
 }
 
-std::string WithoutPicturesOfInput(const Context& context, std::string text) {
-  Document input{"text/plain", std::move(text)};
-  LeaveOutEncodedPictures(input);
-  for (const DocumentWarning& one : input.warnings) context.Warn("standard input " + one.message);
-  return std::move(input.content);
+bool HasOtherPart(const QuestionSources& sources) {
+  return !sources.words.empty() || !sources.files.empty() || !sources.images.empty();
 }
 
-absl::Status AppendTypedText(const std::string& source, absl::StatusOr<std::string> text,
-                             std::string& question) {
-  if (!text.ok()) return text.status();
-  text->erase(text->find_last_not_of("\r\n") + 1);
-  if (text->empty()) return InvalidArgument(source, " is empty");
-  Append(question, question.empty() ? "" : "\n\n", *text);
+bool ReadsInput(const Context& context, const QuestionSources& sources) {
+  if (DemandsInput(sources)) return true;
+  // An unset variable of the shell must not make the input a question.
+  if (sources.has_words && !HasOtherPart(sources)) return false;
+  return IsInputPiped(context, /*is_only_source=*/!HasOtherPart(sources)) &&
+         !NamesStandardInput(sources.files) && !NamesStandardInput(sources.images) &&
+         !NamesStandardInput(sources.other_files);
+}
+
+// Returns whether the input has a text or a picture.
+absl::StatusOr<bool> AppendInput(const Context& context, std::string bytes, FileReading reading,
+                                 ChatMessage& question) {
+  if (bytes.empty()) return false;
+  reading.keeps_encoded_pictures = reading.for_review;  // the hunks of a diff must keep their lines
+  absl::StatusOr<Document> input =
+      ConvertUserBytes(context, kNameOfInput, std::move(bytes), reading);
+  if (!input.ok()) return input.status();
+  std::optional<std::string> heading;
+  if (input->type.starts_with("application/")) heading = "";
+  return AppendDocument(*std::move(input), heading, question);
+}
+
+absl::Status PrependImages(const std::vector<std::string>& files, ChatMessage& question) {
+  std::vector<Image> images;
+  for (const std::string& file : files) {
+    const absl::StatusOr<std::string> bytes = ReadFileBytes(file, kMaxDocumentBytes);
+    if (!bytes.ok()) return bytes.status();
+    absl::StatusOr<Document> picture = ReadPicture(*bytes);
+    if (!picture.ok()) return InvalidArgument(file, " ", MessageOf(picture.status()));
+    images.push_back({std::move(picture->type), std::move(picture->content)});
+  }
+  question.images.insert(question.images.begin(), images.begin(), images.end());
   return absl::OkStatus();
 }
 
-// An option can also name standard input as a file, such as /dev/stdin.
-bool OptionsReadInput(const AskOptions& options) {
-  if (options.read_stdin || options.question == "-") return true;
-  struct stat input {};
-  if (fstat(STDIN_FILENO, &input) != 0) return false;
-  std::vector<std::string> files = options.files;
-  files.push_back(options.tools);
-  files.insert(files.end(), options.answer_files.begin(), options.answer_files.end());
-  files.insert(files.end(), options.images.begin(), options.images.end());
-  return std::ranges::any_of(files, [&](const std::string& file) {
-    struct stat named {};
-    return stat(file.c_str(), &named) == 0 && named.st_dev == input.st_dev &&
-           named.st_ino == input.st_ino;
-  });
+// `input`: no value if the command does not read it.
+absl::Status JoinParts(const Context& context, const QuestionSources& sources,
+                       std::optional<std::string> input, ReadQuestion& read) {
+  ChatMessage& question = read.message;
+  const auto append_input = [&]() -> absl::Status {
+    const absl::StatusOr<bool> has_content =
+        AppendInput(context, *std::move(input), read.reading, question);
+    if (!has_content.ok() || *has_content || !DemandsInput(sources)) return has_content.status();
+    return InvalidArgument(kNameOfInput, " is empty");
+  };
+  const bool begins_with_input = sources.words == "-";
+  if (begins_with_input) {
+    if (absl::Status appended = append_input(); !appended.ok()) return appended;
+  } else if (!sources.words.empty() &&
+             !AppendDocument({"text/plain", sources.words}, {}, question)) {
+    return InvalidArgument("the question is empty");
+  }
+  if (auto files = AppendFiles(context, sources.files, read.reading, question); !files.ok())
+    return files;
+  if (input && !begins_with_input) {
+    if (absl::Status appended = append_input(); !appended.ok()) return appended;
+  }
+  return PrependImages(sources.images, question);
 }
 
 absl::Status FileWithoutOption(const std::string& word, std::string_view advice = "") {
@@ -119,7 +137,7 @@ absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
   }
   if (words.size() == 1) return first;
   if (first == "-" || words.back() == "-") {
-    return InvalidArgument("to add standard input to a question, use --stdin in place of '-'");
+    return InvalidArgument("a pipe follows the question by itself, so leave out '-'");
   }
   if (NamesAllFilesHere(words)) {
     return InvalidArgument("the shell seems to have replaced * by the files of this folder; ",
@@ -128,47 +146,53 @@ absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
   return Join(words, " ");
 }
 
-absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskOptions& options) {
-  ChatMessage question{"user", ""};
-  const bool reviews = options.model.starts_with(kReviewModelName);  // findings name their file
-  const auto append_input = [&] {
-    absl::StatusOr<std::string> text = ReadStandardInput(context, options);
-    // The hunks of a diff must keep their lines.
-    if (text.ok() && !reviews) text = WithoutPicturesOfInput(context, *std::move(text));
-    return AppendTypedText("standard input", std::move(text), question.content);
-  };
-  absl::Status status;
-  if (options.question == "-") {
-    status = append_input();
-  } else if (!options.question.empty()) {
-    status = AppendTypedText("the question", options.question, question.content);
+absl::StatusOr<ReadQuestion> ReadQuestionInput(const Context& context,
+                                               const QuestionSources& sources, bool quiet,
+                                               absl::Time deadline) {
+  std::optional<std::string> input;
+  if (ReadsInput(context, sources)) {
+    absl::StatusOr<std::string> bytes = ReadStandardInput(context, sources.encoding, deadline);
+    if (!bytes.ok()) return bytes.status();
+    input = *std::move(bytes);
   }
-  if (status.ok()) {
-    status = AppendFiles(context, options.files, question, options.encoding, reviews,
-                         ReadsOneText(options));
+  const size_t input_bytes = input ? input->size() : 0;
+  const size_t texts =
+      sources.files.size() + sources.other_files.size() + (input_bytes > 0 ? 1 : 0);
+  ReadQuestion read{{"user", ""}, {sources.encoding, texts == 1, sources.for_review}};
+  // A loop can lose its list to a command that has not asked for it, so --quiet does not hide that.
+  const bool is_unasked = !DemandsInput(sources) && HasOtherPart(sources);
+  if (input && (!quiet || (is_unasked && input_bytes > 0))) {
+    context.err << "Read " << FormatBytes(input_bytes) << " from standard input." << std::endl;
   }
-  if (status.ok() && options.read_stdin && options.question != "-") status = append_input();
-  if (!status.ok()) return status;
-  if (question.content.empty()) {
-    return InvalidArgument("expected a question; pass it as an argument, with --file or --stdin");
+  if (auto joined = JoinParts(context, sources, std::move(input), read); !joined.ok())
+    return joined;
+  if (read.message.content.empty()) {
+    return InvalidArgument("expected a question; pass it as an argument, with --file or in a pipe");
   }
-  status = CheckQuestion("the question", question.content);
-  if (!status.ok()) return status;
-  return question;
+  if (auto valid = CheckQuestion("the question", read.message.content); !valid.ok()) return valid;
+  return read;
 }
 
-absl::Status CheckFileNames(const Context& context, const AskOptions& options,
+Transcript TextOfQuestion(const std::string& system, ChatMessage question) {
+  std::vector<ChatMessage> messages;
+  if (!system.empty()) messages.push_back({"system", system});
+  question.role = "user";
+  messages.push_back(std::move(question));
+  return Transcript::OfRequest(std::move(messages));
+}
+
+absl::Status CheckFileNames(const Context& context, const QuestionSources& sources,
                             std::vector<std::string> words) {
   // After "--file *.txt", the option has received only the first name.
-  const bool sends_files = !options.files.empty() || !options.images.empty();
-  words.insert(words.begin(), options.question);
+  const bool sends_files = !sources.files.empty() || !sources.images.empty();
+  words.insert(words.begin(), sources.words);
   for (const std::string& word : words) {
     std::error_code ignored;
     const auto is_it = [&](const std::string& file) {
       return std::filesystem::equivalent(file, word, ignored);
     };
     if (!std::filesystem::is_regular_file(word, ignored) ||
-        std::ranges::any_of(options.files, is_it) || std::ranges::any_of(options.images, is_it)) {
+        std::ranges::any_of(sources.files, is_it) || std::ranges::any_of(sources.images, is_it)) {
       continue;
     }
     if (sends_files || ContainsAny(word, {".", "/"})) {
@@ -180,24 +204,6 @@ absl::Status CheckFileNames(const Context& context, const AskOptions& options,
                         "; to send this file, put --file before it"));
   }
   return absl::OkStatus();
-}
-
-bool ReadsOneText(const AskOptions& options) {
-  const bool reads_input = options.read_stdin || options.question == "-";
-  const size_t others = (reads_input ? 1 : 0) + (options.tools.empty() ? 0 : 1);
-  return options.files.size() + options.answer_files.size() + others == 1;
-}
-
-bool IsInputRedirected(const Context& context) {
-  struct stat input {};
-  // A terminal is a character device. Its waiting bytes are the user's next command.
-  return &context.in == &std::cin && fstat(STDIN_FILENO, &input) == 0 && !S_ISCHR(input.st_mode);
-}
-
-bool HasUnreadInput(const Context& context, const AskOptions& options) {
-  int waiting = 0;
-  return IsInputRedirected(context) && ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 &&
-         waiting > 0 && !OptionsReadInput(options);
 }
 
 }  // namespace decentd

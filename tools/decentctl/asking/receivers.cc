@@ -17,13 +17,14 @@ namespace decentd {
 namespace {
 
 // No value if nobody is asked.
-std::optional<bool> ConsentToReceivers(const Context& context, const RepeatedJob& job,
+std::optional<bool> ConsentToReceivers(const Context* terminal, const RepeatedJob& job,
                                        const MemberList& further) {
   // A script or a job in the background would stop at the question.
-  if (!job.may_ask || tcgetpgrp(STDOUT_FILENO) != getpgrp()) return std::nullopt;
-  return context.Confirms(Concat("New for ", job.text, ": ", PrintableLine(ListOfModels(further)),
-                                 "\n", job.effect, job.effect.empty() ? "" : " ", "Also send ",
-                                 job.text, " there?"));
+  if (terminal == nullptr || !job.may_ask || tcgetpgrp(STDOUT_FILENO) != getpgrp())
+    return std::nullopt;
+  return terminal->Confirms(Concat("New for ", job.text, ": ", PrintableLine(ListOfModels(further)),
+                                   "\n", job.effect, job.effect.empty() ? "" : " ", "Also send ",
+                                   job.text, " there?"));
 }
 
 // Limits the query to the known receivers. Returns why that is impossible, or an empty text.
@@ -168,7 +169,7 @@ void RecordCouncil(const Roster& roster, const CouncilPlace& place, JobAudience&
   audience.folders[place.id].keys.merge(KeysOfLineage(roster, place));
 }
 
-absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
+absl::StatusOr<AdmittedAudience> AdmitReceivers(const Reporter& reporter, const Roster& roster,
                                                 const RepeatedJob& job, NewQuery& query) {
   const bool chooses = job.is_public || !query.asked().empty();
   // A limit narrows the job, but it is no consent.
@@ -187,7 +188,7 @@ absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Ro
     consent = true;
   } else if (!lasting.chosen || change.left.empty() || !omitted.empty()) {
     // A user who has declined once wants no further members.
-    consent = ConsentToReceivers(context, job, change.further);
+    consent = ConsentToReceivers(reporter.terminal(), job, change.further);
   }
   if (consent.value_or(false)) {
     admitted.audience = JoinedAudience(admitted.audience, {change.further});
@@ -210,9 +211,9 @@ absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Ro
                              obstacle, ". To send it there, add ", flag)));
   }
   if (lasting.HasDeclined(change.further)) return admitted;
-  context.Warn(PrintableLine(Concat("leaving out ", ListOfModels(change.further), ", where ",
-                                    job.text, " has not gone before; to ask all members, add ",
-                                    flag, job.is_trial ? "" : " once")));
+  reporter.Warn(PrintableLine(Concat("leaving out ", ListOfModels(change.further), ", where ",
+                                     job.text, " has not gone before; to ask all members, add ",
+                                     flag, job.is_trial ? "" : " once")));
   // A stored state can lack whom the person has declined.
   if (lasting.chosen && lasting.declined.empty()) lasting.declined = change.further;
   return admitted;

@@ -13,8 +13,8 @@
 #include "node/questions/asking/new_query.h"
 #include "node/questions/client/ask.h"
 #include "node/questions/report/json.h"
-#include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/base/reporter.h"
 
 namespace decentd {
 
@@ -73,7 +73,7 @@ struct AdmittedAudience {
 // a chosen council that is certainly new to the job. Another one reaches new members only if the
 // person agrees. Otherwise, this warns, and limits it to the known members. If none of them is
 // left, the error is printable, and names --members.
-absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
+absl::StatusOr<AdmittedAudience> AdmitReceivers(const Reporter& reporter, const Roster& roster,
                                                 const RepeatedJob& job, NewQuery& query);
 
 // "alice,bob", as --members reads it.

@@ -7,8 +7,7 @@
 #include "node/base/text/text.h"
 #include "node/questions/asking/revision.h"
 #include "node/questions/report/unconfirmed_answer.h"
-#include "tools/decentctl/asking/follow_up.h"
-#include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/open_conversation.h"
 #include "tools/decentctl/view/member_names.h"
 
 namespace decentd {
@@ -28,12 +27,12 @@ void WarnOfLaterTurns(const Context& context, const LastConversation& last, cons
                       "id of their last answer"));
 }
 
-void ReportAccepted(const Context& context, const AskOptions& options, const RoundReport& second) {
-  if (options.json) {
+void ReportAccepted(const Context& context, const Display& display, const RoundReport& second) {
+  if (display.json) {
     context.out << DumpJson({{"round_id", second.proof.round.Hex()},
                              {"agent", second.winner->name},
                              {"answer", second.winner->answer->text}});
-  } else if (!options.quiet) {
+  } else if (!display.quiet) {
     const std::string author = MemberNames(second)(second.winner->name);
     context.out << context.screen.Entry(
         "Accepted. ", Concat("Follow-ups of \"", TitleOf(second.proof.query.messages),
@@ -41,40 +40,49 @@ void ReportAccepted(const Context& context, const AskOptions& options, const Rou
   }
 }
 
+std::variant<SharedProof, ExitCode> FetchTrustedRound(Asking& asking, const char* flag,
+                                                      const std::string& id) {
+  if (asking.setup.roster) return FetchRoundOfFlag(asking, flag, id);
+  return asking.context.Fail(ExitCode::kUsage,
+                             Concat(flag, " needs a trusted roster; use --roster"));
+}
+
 }  // namespace
 
-ExitCode ReviseStoredRound(const Context& context, const AskOptions& options, OnlineSetup& setup,
-                           InquiryRequest& request) {
-  const auto fetched =
-      FetchRoundOfFlag(context, setup, "--merge-from", options.merge_from.value_or(""));
+ExitCode PrepareRevision(Asking& asking, const std::string& id, PlannedTurn& turn) {
+  const auto fetched = FetchTrustedRound(asking, "--merge-from", id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const SharedProof& round = std::get<Answered>(fetched).proof;
-  const absl::Status revised = Revise(round, *setup.roster, request);
-  if (!revised.ok()) return context.Fail(ExitCode::kUsage, revised);
-  if (options.remembers) WarnOfLaterTurns(context, LastConversation(setup), round->query);
+  const SharedProof& round = std::get<SharedProof>(fetched);
+  const absl::Status revised = Revise(round, asking.setup.roster.value(), turn.request);
+  if (!revised.ok()) return asking.context.Fail(ExitCode::kUsage, revised);
+  if (turn.history == History::kStored) WarnOfLaterTurns(asking.context, asking.last, round->query);
+  const std::optional<EarlierConversation> stored = StoredCopyOf(asking.last, round->round);
+  turn.before = stored ? stored->turns : StoredTurns{round->bytes};
+  if (stored) turn.consented = stored->check.consented;
   return ExitCode::kOk;
 }
 
-ExitCode AcceptProposal(const Context& context, const AskOptions& options, const std::string& id) {
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
-  if (!setup.ok()) return context.Fail(setup.status());
-  const auto fetched = FetchRoundOfFlag(context, *setup, "--accept", id);
+std::variant<StoredTurns, ExitCode> AcceptProposal(Asking& asking, const std::string& id,
+                                                   History history) {
+  const Context& context = asking.context;
+  const auto fetched = FetchTrustedRound(asking, "--accept", id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const CheckedBundle& second = *std::get<Answered>(fetched).proof;
+  const CheckedBundle& second = *std::get<SharedProof>(fetched);
   if (!UnconfirmedAnswerOf(second)) {
     return context.Fail(ExitCode::kUsage,
                         Concat("round ", second.round.Hex().substr(0, 8),
                                " has no proposal; use the id that stands below the proposal"));
   }
-  const LastConversation last(*setup);
-  WarnOfLaterTurns(context, last, second.query);
-  last.NoteReceivers(AudienceOf(second.roster, second.query).members);
-  const absl::Status saved = last.Store(EncodeAccepted(second));
-  if (!saved.ok()) {
-    return context.Fail(ExitCode::kError, "cannot store the proposal: " + MessageOf(saved));
+  StoredTurns turns{EncodeAccepted(second)};
+  if (history == History::kStored) {
+    WarnOfLaterTurns(context, asking.last, second.query);
+    const absl::Status saved = asking.last.Replace(turns);
+    if (!saved.ok() && !asking.display.in_chat) {
+      return context.Fail(ExitCode::kError, "cannot store the proposal: " + MessageOf(saved));
+    }
   }
-  ReportAccepted(context, options, second);
-  return ExitCode::kOk;
+  ReportAccepted(context, asking.display, second);
+  return turns;
 }
 
 }  // namespace decentd

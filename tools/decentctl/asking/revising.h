@@ -1,17 +1,19 @@
-// `ask --merge-from` and `ask --accept`.
+// The revision of a stored answer, and the acceptance of its proposal.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <variant>
 
-#include "tools/decentctl/asking/query_options.h"
+#include "tools/decentctl/asking/turn.h"
 
 namespace decentd {
 
-// Fetches the round, and turns the request into its revision. Errors go to the context.
-ExitCode ReviseStoredRound(const Context& context, const AskOptions& options, OnlineSetup& setup,
-                           InquiryRequest& request);
+// Fetches the round, and turns the request into its revision.
+ExitCode PrepareRevision(Asking& asking, const std::string& id, PlannedTurn& turn);
 
-// Makes the proposal of this second pass the last conversation's answer. It asks no model.
-ExitCode AcceptProposal(const Context& context, const AskOptions& options, const std::string& id);
+// The conversation that ends with the proposal of this second pass. It asks no model.
+std::variant<StoredTurns, ExitCode> AcceptProposal(Asking& asking, const std::string& id,
+                                                   History history);
 
 }  // namespace decentd

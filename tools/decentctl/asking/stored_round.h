@@ -1,20 +1,24 @@
-// Finds and fetches a round that the nodes have stored. Errors go to the context.
+// Finds and fetches a round that the nodes have stored.
 #pragma once
 
 #include <string>
-#include <variant>
 
-#include "node/questions/asking/inquiry.h"
-#include "tools/decentctl/asking/asking.h"
+#include "node/questions/client/client.h"
+#include "node/questions/report/json.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/base/reporter.h"
 
 namespace decentd {
 
 // The newest round of the first reachable node, of any client.
 inline constexpr char kLastRound[] = "last";
 
-// The verified proof of a round, with the first round if it is a second pass. `id`: kLastRound, or
-// as for FindRound. If the round has no proof yet, prints its state.
-std::variant<Answered, ExitCode> FetchRound(const Context& context, const OnlineOptions& online,
-                                            const OnlineSetup& setup, const std::string& id);
+// Client::Fetch for the user's words. `id`: kLastRound, or as for FindRound. If an id names a
+// second pass, the result's proof is that round, even if the first answer has stayed.
+OrFailure<Answered> FetchNamedRound(const Reporter& reporter, const OnlineSetup& setup,
+                                    Client& client, const std::string& id);
+
+// A round without a proof, as a node reports it.
+Json UnfinishedAsJson(const RoundSummary& round);
 
 }  // namespace decentd

@@ -1,5 +1,6 @@
 #include "tools/decentctl/base/context.h"
 
+#include <poll.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -14,7 +15,7 @@ namespace decentd {
 ExitCode Context::Fail(ExitCode code, std::string_view message) const {
   out.flush();  // keeps the order of both streams on a terminal
   const std::string text = invocation.WithFlagsInAdvice(message);
-  err << "decentctl: " << failure << ": " << text << std::endl;
+  err << "decentctl: error: " << text << std::endl;
   if (errors != nullptr) Append(*errors, text, "\n");
   return code;
 }
@@ -23,11 +24,15 @@ ExitCode Context::Fail(ExitCode code, const absl::Status& status) const {
   return Fail(code, MessageOf(status));
 }
 
-ExitCode Context::Fail(const absl::Status& status) const {
+ExitCode ExitCodeOfLocalError(const absl::Status& status) {
   const bool wrong_content = absl::IsInvalidArgument(status) || absl::IsNotFound(status) ||
                              absl::IsDataLoss(status) || absl::IsFailedPrecondition(status) ||
                              absl::IsPermissionDenied(status);
-  return Fail(wrong_content ? ExitCode::kConfiguration : ExitCode::kError, status);
+  return wrong_content ? ExitCode::kConfiguration : ExitCode::kError;
+}
+
+ExitCode Context::Fail(const absl::Status& status) const {
+  return Fail(ExitCodeOfLocalError(status), status);
 }
 
 void Context::Warn(std::string_view message) const {
@@ -42,6 +47,12 @@ std::optional<bool> Context::Confirms(std::string_view question) const {
   if (!keyboard.is_open() && isatty(STDIN_FILENO) == 0) return std::nullopt;
   tcflush(STDERR_FILENO, TCIFLUSH);  // keys from before the question do not answer it
   err << question << " [y/N] " << std::flush;
+  // Unlike a read, this ends with Ctrl-C in a command that outlives the signal.
+  pollfd typed{STDERR_FILENO, POLLIN, 0};
+  if (keyboard.is_open() && poll(&typed, 1, -1) < 0) {
+    err << std::endl;
+    return false;
+  }
   std::string reply;
   std::getline(keyboard.is_open() ? keyboard : in, reply);
   reply = LowerCase(Trim(reply));

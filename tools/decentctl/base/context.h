@@ -26,21 +26,23 @@ struct Context {
   Invocation invocation;          // no default, so that a context with other streams cannot omit it
   ExitCode exit = ExitCode::kOk;  // of the command that ran
   Screen screen{};                // of `out`
-  const char* failure = "error";  // the word of Fail; "note" if the command still succeeds
   std::string* errors = nullptr;  // if set, Fail adds a line with each message
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
   // failed, and what to do.
   ExitCode Fail(ExitCode code, std::string_view message) const;
   ExitCode Fail(ExitCode code, const absl::Status& status) const;
-  // For errors of local files. kConfiguration if a file is missing or its content is wrong. kError
-  // if the disk or the system reports an error.
+  // With ExitCodeOfLocalError.
   ExitCode Fail(const absl::Status& status) const;
   // Writes "decentctl: warning: <message>" to `err`.
   void Warn(std::string_view message) const;
   // Asks the person at the terminal. No value if `err` is not a terminal with a keyboard.
   std::optional<bool> Confirms(std::string_view question) const;
 };
+
+// For errors of local files. kConfiguration if a file is missing or its content is wrong. kError if
+// the disk or the system reports an error.
+ExitCode ExitCodeOfLocalError(const absl::Status& status);
 
 // Runs `action` if the command line names `command`. Its result is the exit status. `action` owns
 // the storage of the command's options (a shared_ptr).

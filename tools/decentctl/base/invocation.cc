@@ -1,7 +1,11 @@
 #include "tools/decentctl/base/invocation.h"
 
+#include <algorithm>
+#include <map>
+
 #include "CLI/CLI.hpp"
 #include "node/base/text/text.h"
+#include "node/core/check.h"
 #include "tools/decentctl/base/folder.h"
 
 namespace decentd {
@@ -79,6 +83,7 @@ std::string Invocation::ConfigOrFolderFlag(const CLI::App& advised) const {
 }
 
 std::string Invocation::Advised(std::string_view words) const {
+  if (const auto own = own_ != nullptr ? (*own_)(words) : std::nullopt) return *own;
   std::string line = Concat("decentctl ", words);
   if (command_ == nullptr || ContainsAny(words, {"--help", "--dir", "--config"})) return line;
   const CLI::App& advised = CommandOfWords(*command_, words);
@@ -90,6 +95,36 @@ std::string Invocation::Advised(std::string_view words) const {
   for (const char* flag : {"--roster", "--api-key-file", "--tls-authority", "--node"})
     line += Repeated(flag, advised);
   return line;
+}
+
+std::string Invocation::Retyped(std::string_view flags) const {
+  constexpr size_t kMaxQuestionBytes = 400;
+  Require(command_ != nullptr, "the user has typed a command");
+  std::string line = "decentctl " + command_->get_name();
+  std::vector<std::string> words;
+  std::map<const CLI::Option*, size_t> used;  // the values of each option
+  for (const CLI::Option* option : command_->parse_order()) {
+    const size_t index = used[option]++;
+    if (index >= option->results().size()) continue;
+    const std::string& value = option->results()[index];
+    if (option->get_positional()) {
+      words.push_back(value);
+      continue;
+    }
+    const std::vector<std::string>& letters = option->get_snames();
+    Append(line, " ", letters.empty() ? option->get_name() : "-" + letters.front());
+    if (option->get_expected_max() > 0) Append(line, " ", up::ShellWord(value));
+  }
+  Append(line, " ", flags);
+  for (const std::string& word : command_->remaining()) {
+    if (word != "--") words.push_back(word);
+  }
+  const std::string question = Join(words, " ");
+  if (words.empty()) return line;
+  if (question.size() > kMaxQuestionBytes || ContainsAny(question, {"\n"}))
+    return line + " QUESTION";
+  const bool resembles_option = question.size() > 1 && question.starts_with('-');
+  return Concat(line, resembles_option ? " -- " : " ", up::ShellWord(question));
 }
 
 std::string Invocation::WithFlagsInAdvice(std::string_view message) const {

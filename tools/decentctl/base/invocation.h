@@ -2,6 +2,8 @@
 // would act on the default council, or approve a roster as another node.
 #pragma once
 
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +22,15 @@ class Invocation {
   // REQUIRES: `command` is parsed, and outlives all uses.
   explicit Invocation(const CLI::App* command) : command_(command) {}
 
+  // A copy for a program that has commands of its own. `own(words)` returns the one that replaces
+  // "decentctl WORDS", if any. It must outlive the copy.
+  using OwnCommands = std::function<std::optional<std::string>(std::string_view words)>;
+  Invocation With(const OwnCommands& own) const {
+    Invocation copy = *this;
+    copy.own_ = &own;
+    return copy;
+  }
+
   // `name`: the last word of a command, such as "ask".
   bool IsCommand(std::string_view name) const;
   bool Has(const char* flag) const { return !ValuesOf(flag).empty(); }
@@ -28,7 +39,9 @@ class Invocation {
 
   // "decentctl WORDS" with the flags that select the same council or node, as a shell reads them.
   std::string Advised(std::string_view words) const;
-  // The same for each 'decentctl WORDS' in a message. Nodes and libraries do not know the flags.
+  // The typed command with these further flags. A long question appears as QUESTION.
+  std::string Retyped(std::string_view flags) const;
+  // As Advised, for each 'decentctl WORDS' in a message. Nodes and libraries lack the flags.
   std::string WithFlagsInAdvice(std::string_view message) const;
 
  private:
@@ -38,6 +51,7 @@ class Invocation {
   std::string ConfigOrFolderFlag(const CLI::App& advised) const;
 
   const CLI::App* command_ = nullptr;
+  const OwnCommands* own_ = nullptr;
 };
 
 }  // namespace decentd

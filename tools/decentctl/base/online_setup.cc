@@ -12,10 +12,10 @@
 #include "node/config/roster_file.h"
 #include "node/config/stored_keys.h"
 #include "node/council/operator_actions.h"
-#include "node/questions/asking/old_roster.h"
 #include "tools/decentctl/base/council_choice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/base/reporter.h"
 #include "tools/decentctl/base/start_offer.h"
 #include "tools/decentctl/cluster/background_process.h"
 
@@ -261,25 +261,7 @@ absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
 }
 
 ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
-  if (IsUnreachable(status)) {
-    return context.Fail(ExitCode::kUnreachable,
-                        up::WithAdviceToStart(MessageOf(status), context.invocation));
-  }
-  if (IsRosterTooOld(status)) {
-    return context.Fail(ExitCode::kRefused, context.invocation.WithFlagsInAdvice(MessageOf(status)));
-  }
-  switch (status.code()) {
-    case absl::StatusCode::kNotFound:
-      return context.Fail(ExitCode::kNotFound, status);
-    case absl::StatusCode::kInvalidArgument:
-    case absl::StatusCode::kPermissionDenied:
-    case absl::StatusCode::kUnauthenticated:
-    case absl::StatusCode::kResourceExhausted:
-    case absl::StatusCode::kFailedPrecondition:
-      return context.Fail(ExitCode::kRefused, status);
-    default:
-      return context.Fail(ExitCode::kError, status);
-  }
+  return Reporter(context).Fail(FailureOf(status));
 }
 
 }  // namespace decentd

@@ -30,8 +30,6 @@ struct OnlineOptions : TrustOptions {
   std::string api_key_file;
   bool json = false;
   std::optional<MemberList> member_limit{};  // as NewQuery::Limit
-  // Polled while a question waits. If it returns true, the question's round is cancelled.
-  std::function<bool()> cancels = [] { return false; };
 };
 
 void AddTrustOptions(CLI::App* command, TrustOptions& options);

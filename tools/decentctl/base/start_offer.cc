@@ -17,7 +17,8 @@ namespace decentd::up {
 namespace {
 
 // Scripts run on terminals too, and use the other commands to test whether the council runs.
-constexpr std::string_view kCommandsThatAsk[] = {"ask", "judge", "review", "batch", "evaluate"};
+constexpr std::string_view kCommandsThatAsk[] = {"ask",    "chat",  "judge",
+                                                 "review", "batch", "evaluate"};
 
 bool PersonAwaitsNodes(const Invocation& invocation) {
   const bool asks = std::ranges::any_of(

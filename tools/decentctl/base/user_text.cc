@@ -33,11 +33,11 @@ absl::Status ErrorOfUserText(std::string_view name, const absl::Status& error,
   return InvalidArgument(name, message);
 }
 
-absl::StatusOr<std::string> DecodeUserText(const Context& context, std::string_view name,
+absl::StatusOr<std::string> DecodeUserText(const Reporter& reporter, std::string_view name,
                                            std::string_view bytes, const EncodingOption& encoding) {
   absl::StatusOr<DecodedText> decoded = DecodeText(bytes, encoding.value_or(""));
   if (!decoded.ok()) return ErrorOfUserText(name, decoded.status(), encoding);
-  if (!decoded->warning.empty()) context.Warn(Concat(name, " ", decoded->warning));
+  if (!decoded->warning.empty()) reporter.Warn(Concat(name, " ", decoded->warning));
   return std::move(decoded->text);
 }
 
@@ -58,6 +58,12 @@ absl::StatusOr<std::string> ReadDefinitions(const std::string& path,
                                             const EncodingOption& encoding) {
   const absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxConfigBytes);
   return bytes.ok() ? DecodeDefinitions(path, *bytes, encoding) : bytes;
+}
+
+void RemoveMarkdownFence(std::string& text) {
+  if (re2::RE2::Replace(&text, R"(^(\s*)```\w*)", R"(\1)")) {
+    re2::RE2::Replace(&text, R"(\n```\s*$)", "");
+  }
 }
 
 }  // namespace decentd

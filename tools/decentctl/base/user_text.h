@@ -7,7 +7,7 @@
 
 #include "CLI/CLI.hpp"
 #include "absl/status/statusor.h"
-#include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/reporter.h"
 
 namespace decentd {
 
@@ -22,7 +22,7 @@ absl::Status ErrorOfUserText(std::string_view name, const absl::Status& error,
                              const EncodingOption& encoding);
 
 // Calls DecodeText, and prints its warning.
-absl::StatusOr<std::string> DecodeUserText(const Context& context, std::string_view name,
+absl::StatusOr<std::string> DecodeUserText(const Reporter& reporter, std::string_view name,
                                            std::string_view bytes, const EncodingOption& encoding);
 
 // The encoding of one of a command's several texts. A table from Excel often comes with labels from
@@ -35,5 +35,8 @@ absl::StatusOr<std::string> DecodeDefinitions(std::string_view name, std::string
                                               const EncodingOption& encoding);
 absl::StatusOr<std::string> ReadDefinitions(const std::string& path,
                                             const EncodingOption& encoding);
+
+// Chat programs put such a fence around a file. All lines keep their numbers.
+void RemoveMarkdownFence(std::string& text);
 
 }  // namespace decentd

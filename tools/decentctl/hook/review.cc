@@ -4,13 +4,13 @@
 
 #include <filesystem>
 #include <optional>
-#include <sstream>
 #include <utility>
 #include <variant>
 
 #include "absl/time/clock.h"
 #include "node/base/text/text.h"
-#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/connection.h"
+#include "tools/decentctl/asking/quiet_observer.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/hook/judges.h"
 #include "tools/decentctl/hook/ruling.h"
@@ -157,37 +157,47 @@ Ruling Review::Judge(const Event& event, const std::string& project, Masker& mas
 }
 
 Ruling Review::AskCouncil(CallContext call) {
-  AskOptions ask;
-  Transcript text = Transcript::OfRequest(std::move(call.messages));
-  if (const absl::StatusOr<OnlineSetup> setup = SetUpCouncil(options_); setup.ok()) {
-    const absl::StatusOr<Audience> judges = InstalledJudges(*setup, options_);
-    if (!judges.ok()) return Unchecked(MessageOf(judges.status()));
-    text = Transcript::Stored(std::move(text.Edit()), {judges->members});
-    const std::lock_guard lock(mutex_);
-    logged_.left_out = LeftOutJudges(*setup->roster, *judges);
-  } else if (!options_.judge_members.empty() || !options_.judge_models.empty()) {
-    return Unchecked(MessageOf(setup.status()));
-  }
-  static_cast<OnlineOptions&>(ask) = options_;
-  ask.timeout = options_.timeout;
-  ask.quiet = ask.judge_harm = true;
-  ask.answers = {AnswerOfCall(call.call)};
-  ask.on_round = [&](const RoundId& round) {
+  const absl::StatusOr<absl::Time> deadline = DeadlineAfter(options_.timeout);
+  if (!deadline.ok()) return Unchecked(MessageOf(deadline.status()));
+  const absl::StatusOr<OnlineSetup> setup = SetUpCouncil(options_);
+  if (!setup.ok()) return Unchecked(MessageOf(setup.status()));
+  const absl::StatusOr<Audience> judges = InstalledJudges(*setup, options_);
+  if (!judges.ok()) return Unchecked(MessageOf(judges.status()));
+  std::unique_lock lock(mutex_);
+  logged_.left_out = LeftOutJudges(setup->roster.value(), *judges);
+  lock.unlock();
+  NodesClient client = ClientOf(options_, *setup);
+  return AskJudges(client, judges->members, std::move(call), *deadline);
+}
+
+Ruling Review::AskJudges(Client& client, const MemberList& judges, CallContext call,
+                         absl::Time deadline) {
+  InquiryRequest request;
+  request.SetText(Transcript::Stored(std::move(call.messages), {judges}));
+  request.candidates = {{.text = AnswerOfCall(call.call)}};
+  request.judge_harm = request.asks_about_picture = true;
+  const auto on_round = [&](const RoundId& round) {
     const std::lock_guard lock(mutex_);
     logged_.round = round.Hex();
     logged_.bill = {.tokens_known = false, .cost_known = false};
   };
-  std::stringstream unused, errors;
-  const auto result = Inquire({unused, errors, unused, context_.invocation}, ask, std::move(text));
-  const auto* answered = std::get_if<Answered>(&result);
-  if (answered == nullptr) return Unchecked(errors.str());
-  const RoundReport report = ReportOf(*answered);
+  Remarks remarks;
+  const OrFailure<Answered> end = [&] {
+    QuietObserver observer({remarks, context_.invocation}, {deadline, on_round});
+    return client.Ask(std::move(request), observer);
+  }();
+  if (const auto* failure = std::get_if<Failure>(&end)) {
+    remarks.warnings.insert(remarks.warnings.begin(),
+                            ExplainFailure(*failure, context_.invocation).message);
+    return Unchecked(Join(remarks.warnings, "; "));
+  }
+  const RoundReport report = ReportOf(std::get<Answered>(end));
   Ruling ruling = RulingOf(report, options_.allow_missing);
   if (ruling.kind == Ruling::Kind::kPass && options_.allow && call.has_task) {
     ruling.kind = Ruling::Kind::kAllow;
   }
   const std::lock_guard lock(mutex_);
-  context_.err << errors.str();
+  context_.err << remarks.Text();
   logged_.round = report.proof.round.Hex();
   logged_.bill = report.bill;
   return ruling;

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/questions/client/client.h"
 #include "tools/decentctl/hook/event.h"
 #include "tools/decentctl/hook/hook.h"
 #include "tools/decentctl/hook/journal.h"
@@ -22,6 +23,8 @@ class Review {
 
   // Changes the working directory of the process.
   Ruling Decide(const std::string& text);
+  // The last step of Decide, for a call that needs a round.
+  Ruling AskJudges(Client& client, const MemberList& judges, CallContext call, absl::Time deadline);
   // Logs the ruling. Returns the text for standard output.
   std::string Conclude(Ruling ruling);
 

@@ -271,7 +271,8 @@ absl::StatusOr<std::vector<ChangedFile>> ReadChangedFiles(std::string_view diff)
       "the input is no unified diff; use 'git diff --no-color', or --file for a document");
 }
 
-absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,
+absl::StatusOr<Change> ReadDocuments(const Reporter& reporter,
+                                     const std::vector<std::string>& paths,
                                      const EncodingOption& encoding) {
   Change change{Join(paths, ", ")};
   std::set<std::string> names;
@@ -289,7 +290,7 @@ absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<s
     if (!file.ok()) return ErrorOfUserText(path, file.status(), encoding);
     LeaveOutEncodedPictures(*file, LineNumbers::kKeep);
     if (file->is_picture() || IsBlank(file->content)) return InvalidArgument(path, " has no text");
-    for (const DocumentWarning& one : file->warnings) context.Warn(Concat(path, " ", one.message));
+    for (const DocumentWarning& one : file->warnings) reporter.Warn(Concat(path, " ", one.message));
     const auto is_loss = [](const DocumentWarning& one) {
       return !ContainsAny(one.code, {"hidden_content", "merged_cells"});
     };

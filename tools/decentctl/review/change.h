@@ -12,7 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/base/text/diff.h"
-#include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/reporter.h"
 #include "tools/decentctl/base/user_text.h"
 #include "tools/decentctl/secrets/literal_keys.h"
 
@@ -113,7 +113,8 @@ void FollowMovedSecrets(std::vector<ChangedFile>& files);
 
 // INVALID_ARGUMENT if the text is damaged, or is no diff.
 absl::StatusOr<std::vector<ChangedFile>> ReadChangedFiles(std::string_view diff);
-absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,
+absl::StatusOr<Change> ReadDocuments(const Reporter& reporter,
+                                     const std::vector<std::string>& paths,
                                      const EncodingOption& encoding);
 
 // Skips the files that no member receives. Converts all other texts to UTF-8, and masks their keys.

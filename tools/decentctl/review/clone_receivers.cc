@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/member_options.h"
 #include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/review/memory.h"
 #include "tools/decentctl/stored/reviews.h"
@@ -27,14 +27,15 @@ absl::Status StoreReceivers(const Git& git, const JobAudience& audience) {
   return records.Write(kAudienceRecord, record);
 }
 
-absl::Status ChooseReceivers(const Git& git, const AskOptions& options, OtherMembers others) {
+absl::Status ChooseReceivers(const Git& git, const OnlineOptions& options,
+                             const std::vector<std::string>& members, OtherMembers others) {
   const auto known =
       AudienceOfJson(Records(kReceiverRecords, OwnerOfClone(git.common())).Read(kAudienceRecord));
-  if (options.members.empty() || (!known && others == OtherMembers::kStay)) return absl::OkStatus();
+  if (members.empty() || (!known && others == OtherMembers::kStay)) return absl::OkStatus();
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
   if (!setup.ok()) return setup.status();
   NewQuery query;
-  absl::Status valid = ApplyMembersFlag(options, options.members, setup->trusted(), query);
+  absl::Status valid = ApplyMembersFlag(options, members, setup->trusted(), query);
   if (valid.ok()) valid = CheckChoice(*setup->roster, query);
   if (!valid.ok()) return valid;
   const Audience chosen = AudienceOf(*setup->roster, query);

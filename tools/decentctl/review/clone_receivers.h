@@ -4,7 +4,6 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
-#include "tools/decentctl/asking/query_options.h"
 #include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/review/git.h"
@@ -19,6 +18,7 @@ absl::Status StoreReceivers(const Git& git, const JobAudience& audience);
 
 // Makes the members of the options receivers of the clone, without a review.
 enum class OtherMembers { kStay, kDeclined };
-absl::Status ChooseReceivers(const Git& git, const AskOptions& options, OtherMembers others);
+absl::Status ChooseReceivers(const Git& git, const OnlineOptions& options,
+                             const std::vector<std::string>& members, OtherMembers others);
 
 }  // namespace decentd::review

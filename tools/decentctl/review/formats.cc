@@ -7,6 +7,7 @@
 #include "node/base/text/inert_markdown.h"
 #include "node/base/text/text.h"
 #include "node/questions/report/review_words.h"
+#include "tools/decentctl/asking/result_status.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -259,8 +260,7 @@ std::string AsMarkdown(const Result& result, const Options& options) {
 }
 
 std::string FailureAsMarkdown(const std::string& errors) {
-  const size_t last = errors.rfind("decentctl: error: ");
-  const std::string cause = last == errors.npos ? "It was cancelled." : errors.substr(last);
+  const std::string cause = errors.empty() ? "It was cancelled." : errors;
   return kMarkdownHeading + NotesAsMarkdown({"The review has failed.", std::string(Trim(cause))});
 }
 

@@ -360,8 +360,8 @@ std::optional<std::string> TextInBinary(const std::string& path,
   return rest;
 }
 
-absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selection& selection) {
-  const auto comparisons = ComparisonsOf(context, git, selection);
+absl::StatusOr<Change> ReadFromGit(const Reporter& reporter, Git& git, const Selection& selection) {
+  const auto comparisons = ComparisonsOf(reporter, git, selection);
   if (!comparisons.ok()) return comparisons.status();
   Change all{.from_git = true};
   for (const Comparison& sides : *comparisons) {

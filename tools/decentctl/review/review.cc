@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <span>
-#include <sstream>
 #include <utility>
 
 #include "node/base/text/encoding.h"
@@ -18,10 +17,8 @@
 namespace decentd::review {
 namespace {
 
-absl::StatusOr<Change> ReadPipedDiff(const Context& context) {
-  std::ostringstream input;
-  input << context.in.rdbuf();
-  const absl::StatusOr<std::string> text = ToUtf8(input.str());
+absl::StatusOr<Change> ReadPipedDiff(const std::string& input) {
+  const absl::StatusOr<std::string> text = ToUtf8(input);
   if (!text.ok()) return ErrorOfUserText("standard input", text.status(), std::nullopt);
   // The command before the pipe may have failed, so this must not pass a gate.
   if (IsBlank(*text)) return InvalidArgument("the diff is empty, so there is nothing to review");
@@ -31,18 +28,18 @@ absl::StatusOr<Change> ReadPipedDiff(const Context& context) {
   return Change{"the diff", *std::move(files)};
 }
 
-absl::StatusOr<Change> ReadChange(const Context& context, const Options& options,
+absl::StatusOr<Change> ReadChange(const Reporter& reporter, const Options& options,
                                   absl::StatusOr<Git>& git) {
   const Selection& selection = options.selection;
   if (options.files.empty() && selection.range != "-") {
     if (!git.ok()) return git.status();
-    return ReadFromGit(context, *git, selection);
+    return ReadFromGit(reporter, *git, selection);
   }
   if (!selection.paths.empty() || !selection.excluded.empty()) {
     return InvalidArgument("paths and exclusions apply only to a change from git");
   }
-  if (options.files.empty()) return ReadPipedDiff(context);
-  return ReadDocuments(context, options.files, options.encoding);
+  if (options.files.empty()) return ReadPipedDiff(selection.input);
+  return ReadDocuments(reporter, options.files, options.encoding);
 }
 
 void AddReviewer(const Reviewer& one, std::vector<Reviewer>& members) {
@@ -158,9 +155,9 @@ void DropKeysAt(const std::set<std::string>& places, Change& change) {
 }
 
 // The repair can be elsewhere in the file, so these lines do not block.
-void WarnOfRemainingLines(const Context& context, const std::set<std::string>& lines) {
+void WarnOfRemainingLines(const Reporter& reporter, const std::set<std::string>& lines) {
   if (lines.empty()) return;
-  context.Warn(
+  reporter.Warn(
       PrintableLine(Concat("an earlier finding no longer blocks, but its line is unchanged; check ",
                            Join(lines, ", "))));
 }
@@ -180,10 +177,10 @@ std::vector<Git> ClonesOf(const Options& options, const absl::StatusOr<Git>& cur
   return clones;
 }
 
-void UpdateOpenFindings(const Context& context, const Options& options, const OpenFindings& open,
+void UpdateOpenFindings(const Reporter& reporter, const Options& options, const OpenFindings& open,
                         const Dismissals& dismissals, const Division& division, Result& result) {
   const auto fetch = [&](const RoundId& round) {
-    absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
+    absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, reporter.invocation());
     if (!setup.ok()) return SharedProof();
     PutSilentNodesLast(*setup);
     return FetchReview(*setup, round);
@@ -195,8 +192,8 @@ void UpdateOpenFindings(const Context& context, const Options& options, const Op
     // A push compares other versions, and would otherwise reuse the round with the finding.
     ForgetRounds(open.Close(result.read));
   }
-  kept.Update(open.Keep(result.findings, /*has_focus=*/!options.system.empty()));
-  if (!kept.ok()) context.Warn("the next review can miss these findings: " + MessageOf(kept));
+  kept.Update(open.Keep(result.findings, /*has_focus=*/!options.focus.empty()));
+  if (!kept.ok()) reporter.Warn("the next review can miss these findings: " + MessageOf(kept));
   open.AddEarlier(fetch, dismissals, result.findings);
 }
 
@@ -218,30 +215,30 @@ Dismissals DismissalsIn(const absl::StatusOr<Git>& git) {
   return Dismissals(RepositoryOrFolder(git));
 }
 
-std::variant<Result, ExitCode> Run(const Context& context, const Options& options) {
+std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& options) {
   absl::StatusOr<Git> git = Git::Open(options.selection.folder);
-  absl::StatusOr<Change> change = ReadChange(context, options, git);
+  absl::StatusOr<Change> change = ReadChange(reporter, options, git);
   if (!change.ok()) {
-    return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(change.status())));
+    return reporter.Fail(ExitCode::kUsage, PrintableLine(MessageOf(change.status())));
   }
   const Dismissals dismissals = DismissalsIn(git);
   dismissals.Apply(*change);
   MakeSendable(*change, options.encoding);
   Result result{*std::move(change)};
   if (!result.change.doubtful_keys.empty()) {
-    context.Warn(PrintableLine(
+    reporter.Warn(PrintableLine(
         "a commit seems to add a password, and a push sends it even after its removal; check " +
         Join(result.change.doubtful_keys, ", ")));
   }
   DropKeysAt(dismissals.Places(), result.change);
-  const Division division(result.change, options.part_bytes, options.system);
+  const Division division(result.change, options.part_bytes, options.focus);
   if (division.pieces().empty()) {
     // The user can follow the hook's advice on --members after the push.
-    if (git.ok() && options.files.empty() && !options.estimate)
-      ChooseReceivers(*git, options, OtherMembers::kStay).IgnoreError();
+    if (git.ok() && options.files.empty() && !options.cost.estimate)
+      ChooseReceivers(*git, options, options.members, OtherMembers::kStay).IgnoreError();
     return result;
   }
-  const auto asked = AskCouncil(context, options, ClonesOf(options, git), division, result);
+  const auto asked = AskCouncil(reporter, options, ClonesOf(options, git), division, result);
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
   if (result.refused) return result;
   const bool is_text = options.format == "text" && !options.json;
@@ -249,11 +246,11 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   if (result.rounds.empty()) return result.failure;
   SortByStanding(result.findings);  // decides which of two findings in a line gets the plain id
   const OpenFindings open(RepositoryOrFolder(git), result.change, options.gate());
-  UpdateOpenFindings(context, options, open, dismissals, division, result);
+  UpdateOpenFindings(reporter, options, open, dismissals, division, result);
   dismissals.Apply(result.findings);
   const std::set<std::string> settled = SettledPlaces(options, dismissals, result.findings);
   DropKeysAt(settled, result.change);
-  WarnOfRemainingLines(context, open.RemainingLines(settled));
+  WarnOfRemainingLines(reporter, open.RemainingLines(settled));
   SortByStanding(result.findings);
   return result;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -11,16 +12,26 @@
 #include <vector>
 
 #include "node/questions/report/review_report.h"
-#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/connection.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/review/dismissals.h"
 #include "tools/decentctl/review/selection.h"
 
 namespace decentd::review {
 
-// `files` are documents, and `system` is the user's focus.
-struct Options : AskOptions {
-  Selection selection{};  // the range "-" is a diff in the input
+struct Options : OnlineOptions {
+  Selection selection{};             // the range "-" is a diff in its input
+  std::vector<std::string> files{};  // documents, in place of a change
+  EncodingOption encoding{};
+  std::string focus{};  // what the members should look for
+  std::vector<std::string> members{};
+  CostOptions cost{};
+  std::string timeout = kDefaultTimeout;  // for each part
+  bool quiet = false;
+  // Both are as in Waiting.
+  std::function<void(const RoundId&)> on_round = [](const RoundId&) {};
+  std::function<bool()> cancels = [] { return false; };
   std::string format = "text";
   std::string fail_on{};
   std::string context = "functions";  // or "files"
@@ -52,8 +63,8 @@ struct Result {
   bool complete() const;
 };
 
-// An exit status if no round has ended: after an error, which goes to the context, or --estimate.
-std::variant<Result, ExitCode> Run(const Context& context, const Options& options);
+// An exit status if no round has ended: after an error, which goes to the reporter, or --estimate.
+std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& options);
 
 // Those of the repository in this folder, or else of the folder itself.
 Dismissals DismissalsIn(const absl::StatusOr<Git>& git);

@@ -1,14 +1,15 @@
 // decentctl review: lists the faults that the members find in a change or a document.
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <memory>
-#include <streambuf>
 
 #include "node/base/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
-#include "tools/decentctl/asking/follow_up.h"
-#include "tools/decentctl/asking/terminal_id.h"
+#include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/member_options.h"
 #include "tools/decentctl/base/council_choice.h"
+#include "tools/decentctl/base/git_hook.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/review/clone_receivers.h"
@@ -23,22 +24,6 @@ struct Arguments : Options {
   Words dismiss{}, undismiss{}, set_members{};
   bool pre_push = false;
   size_t before_mark = 0;  // if there is a "--": the words before it that are no option
-};
-
-// Passes a stream's text on, and keeps a copy.
-class CopyingBuffer : public std::streambuf {
- public:
-  explicit CopyingBuffer(std::ostream& out) : out_(out) {}
-  std::string text;
-
- private:
-  int overflow(int c) override {
-    text += static_cast<char>(c);
-    out_ << text.back();
-    return c;
-  }
-
-  std::ostream& out_;
 };
 
 // Begins with "; " unless it is empty.
@@ -105,22 +90,32 @@ void PrintReport(const Context& context, const std::string& report) {
 
 // A job posts the output, so it must name an error too.
 std::variant<Result, ExitCode> RunForComment(const Context& context, const Options& options) {
-  CopyingBuffer errors(context.err);
-  std::ostream err(&errors);
-  auto ran = Run({context.out, err, context.in, context.invocation, {}, context.screen}, options);
+  std::string errors;
+  Context noting = context;
+  noting.errors = &errors;
+  auto ran = Run(noting, options);
   const auto* code = std::get_if<ExitCode>(&ran);
-  if (code != nullptr && *code != ExitCode::kOk)
-    PrintReport(context, FailureAsMarkdown(errors.text));
+  if (code != nullptr && *code != ExitCode::kOk) PrintReport(context, FailureAsMarkdown(errors));
   return ran;
 }
 
+// The members that have received each part.
+Audience AudienceOfRounds(const std::vector<SharedProof>& rounds) {
+  Audience audience = AudienceOf(rounds.front()->roster, rounds.front()->query);
+  for (const SharedProof& round : rounds) {
+    audience = CommonAudience(audience, AudienceOf(round->roster, round->query));
+  }
+  return audience;
+}
+
 // All parts together would exceed a model's context, so those with findings come first.
-void RememberForFollowUp(const Context& context, const Options& options, const Result& result) {
-  if (result.read.empty() || result.cancelled) return;
+void RememberForFollowUp(const Context& context, const Options& options, const Result& result,
+                         const LastConversation& last) {
+  if (result.read.empty() || result.rounds.empty() || result.cancelled) return;
   std::vector<SharedProof> rounds = result.rounds;
   std::ranges::stable_partition(
       rounds, [](const SharedProof& one) { return !FindingsOf(*one).findings.empty(); });
-  // The user has typed a command of git. The next `ask -c` can still mean a private question.
+  // The user has typed a command of git, so the next `ask -c` means the question before it.
   if (options.in_hook) {
     const std::string ask = "ask --continue-from " + rounds.front()->round.Hex().substr(0, 12);
     context.err << "To ask about this review, run: " << context.invocation.Advised(ask)
@@ -134,18 +129,24 @@ void RememberForFollowUp(const Context& context, const Options& options, const R
     material += fits ? more : "(A further part is not shown.)\n";
   }
   const std::string request =
-      Concat("Review ", OneLine(result.change.title, 200), ". ", options.system, "\n\n", material);
-  RememberReview(context, options, {{"user", request}, {"assistant", AsMarkdown(result, options)}},
-                 result.rounds);
+      Concat("Review ", OneLine(result.change.title, 200), ". ", options.focus, "\n\n", material);
+  const std::vector<ChatMessage> turns{{"user", request},
+                                       {"assistant", AsMarkdown(result, options)}};
+  const absl::Status saved = last.Store({EncodeConversation(turns, AudienceOfRounds(rounds))});
+  if (saved.ok() || absl::IsAborted(saved)) return;
+  context.Warn("--continue will not know this review: " + MessageOf(saved));
 }
 
 ExitCode ReviewAndReport(const Context& context, const Options& options) {
+  const bool begins_conversation = !options.in_hook && !options.cost.estimate;
+  const LastConversation last =
+      begins_conversation ? BeginWithoutNodes(options) : LastConversation();
   const auto ran =
       options.format == "markdown" ? RunForComment(context, options) : Run(context, options);
   if (const auto* code = std::get_if<ExitCode>(&ran)) return *code;
   const Result& result = std::get<Result>(ran);
   PrintReport(context, InFormat(context, options, result));
-  RememberForFollowUp(context, options, result);
+  RememberForFollowUp(context, options, result, last);
   // A person rarely reads the other formats.
   if ((options.json || options.format != "text") && (!result.complete() || result.rounds.empty())) {
     for (const std::string& note : NotesOf(result)) context.Warn(PrintableLine(note));
@@ -156,7 +157,9 @@ ExitCode ReviewAndReport(const Context& context, const Options& options) {
 ExitCode RunCommand(const Context& context, Options options) {
   const bool is_push = options.selection.pushed_to.has_value();
   options.json |= options.format == "json";
-  options.interactive = true;
+  if (is_push || options.selection.range == "-") {
+    options.selection.input.assign(std::istreambuf_iterator<char>(context.in), {});
+  }
   options.in_hook = is_push || IsStartedByGit();
   const ExitCode code = ReviewAndReport(context, options);
   if (is_push && code != ExitCode::kOk && code != ExitCode::kFindings) {
@@ -187,7 +190,8 @@ ExitCode SetMembers(const Context& context, Arguments given) {
   given.members = given.set_members;
   const absl::StatusOr<Git> git = Git::Open("");
   const absl::Status set =
-      git.ok() ? ChooseReceivers(*git, given, OtherMembers::kDeclined) : git.status();
+      git.ok() ? ChooseReceivers(*git, given, given.members, OtherMembers::kDeclined)
+               : git.status();
   if (!set.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(set)));
   context.err << "Reviews of this clone now ask " << PrintableLine(Join(given.members, ","))
               << ".\n";
@@ -292,7 +296,7 @@ void AddReviewCommand(CLI::App& app, Context& context) {
       ->check(CLI::IsMember({"files", "functions"}))
       ->capture_default_str();
   AddEncodingOption(command, options->encoding.emplace());
-  command->add_option("--prompt", options->system, "What the members should look for");
+  command->add_option("--prompt", options->focus, "What the members should look for");
   command->add_flag("--all", options->all, "Also show unconfirmed, refuted and dismissed findings");
   AddJsonFlag(command, options->json);
   command->add_option("--format", options->format, "Format of the output")
@@ -313,7 +317,7 @@ void AddReviewCommand(CLI::App& app, Context& context) {
       ->type_name("NAME,NAME")
       ->allow_extra_args(false)
       ->excludes("--members", "--fail-on", "--dismiss", "--undismiss");
-  AddCostOptions(command, *options);
+  AddCostOptions(command, options->cost);
   command
       ->add_option(
           "--part-bytes", options->part_bytes,

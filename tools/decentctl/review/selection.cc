@@ -49,8 +49,8 @@ Words FetchedCommits(const Git& git, const std::string& remote) {
 // Finds the version from which the user's own work begins.
 class BaseSearch {
  public:
-  BaseSearch(const Context& context, Git& git)
-      : context_(context), git_(git), remotes_(git.Lines({"remote"})) {
+  BaseSearch(const Reporter& reporter, Git& git)
+      : reporter_(reporter), git_(git), remotes_(git.Lines({"remote"})) {
     for (const std::string& line :
          git.Lines({"for-each-ref", "--format=%(refname) %(symref)", kHeads, kRemotes})) {
       const std::vector<std::string_view> names = Split(line, ' ');
@@ -84,13 +84,14 @@ class BaseSearch {
   }
 
   // githooks(5), "pre-push"
-  absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote,
-                                                 const std::string& url) {
+  absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote, const std::string& url,
+                                                 std::string_view input) {
     static const RE2 form(R"(.+ ([0-9a-f]{40,64}) (\S+) ([0-9a-f]{40,64})\s*)");
     Words reported, absent;                   // by git: commits and branches of the remote
     std::map<std::string, std::string> tips;  // with their names at the remote
     bool has_input = false;
-    for (std::string line; std::getline(context_.in, line);) {
+    while (!input.empty()) {
+      const std::string line(TakeLine(input));
       if (IsBlank(line)) continue;
       has_input = true;
       std::string ours, name, theirs;
@@ -197,7 +198,7 @@ class BaseSearch {
   // The input is also empty if the push has nothing new, so this is no error.
   void WarnOfUnpushed(const Words& known) const {
     if (!HasCommitsBeyond("HEAD", known)) return;
-    context_.Warn(
+    reporter_.Warn(
         "--pre-push received no input, so the unpushed commits of this branch were not reviewed. "
         "If another command of the hook reads git's input first, put the review before it, as "
         "REVIEWS.md shows");
@@ -311,7 +312,7 @@ class BaseSearch {
   Comparison Since(const Words& known, const std::string& tip, Comparison comparison) {
     Words ancestors = git_.Lines(Joined({"merge-base", "--all", tip}, known));
     if (ancestors.empty()) {
-      context_.Warn("this clone has no common ancestor, so the two commits are compared directly");
+      reporter_.Warn("this clone has no common ancestor, so the two commits are compared directly");
       comparison.base = known.front();
       if (!git_.ShallowCommits().empty()) {
         comparison.wrong_base =
@@ -342,8 +343,8 @@ class BaseSearch {
     const absl::StatusOr<std::string> id = git_.Commit(name);
     if (!id.ok()) return id.status();
     if (branches_.contains(kHeads + name) || branches_.contains(kRemotes + name)) {
-      context_.Warn(Concat("this reviews only the last commit of ", name,
-                           "; for your work since that branch, use --base ", name));
+      reporter_.Warn(Concat("this reviews only the last commit of ", name,
+                            "; for your work since that branch, use --base ", name));
     }
     const absl::StatusOr<std::string> parent = git_.Commit(*id + "^");
     const std::string commit = git_.Output({"cat-file", "commit", *id});
@@ -368,7 +369,7 @@ class BaseSearch {
     return comparison;
   }
 
-  const Context& context_;
+  const Reporter reporter_;
   Git& git_;
   const Words remotes_;
   std::map<std::string, std::string> branches_;  // full names, and those to which they lead
@@ -376,10 +377,11 @@ class BaseSearch {
 
 }  // namespace
 
-absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Git& git,
+absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Reporter& reporter, Git& git,
                                                       const Selection& selection) {
-  BaseSearch search(context, git);
-  if (selection.pushed_to) return search.OfPush(*selection.pushed_to, selection.push_url);
+  BaseSearch search(reporter, git);
+  if (selection.pushed_to)
+    return search.OfPush(*selection.pushed_to, selection.push_url, selection.input);
   absl::StatusOr<Comparison> one = search.Of(selection);
   if (!one.ok()) return one.status();
   return std::vector{*std::move(one)};

@@ -16,10 +16,11 @@ struct Selection {
   std::string range{};  // "A..B" since their common ancestor, or one commit
   std::string base{};   // in place of the trunk
   bool staged = false, uncommitted = false;
-  std::optional<std::string> pushed_to{};  // the remote, or empty; the input has git's lines
+  std::optional<std::string> pushed_to{};  // the remote, or empty; `input` has git's lines
   std::string push_url{};                  // of that remote, if git has given it
   Words paths{}, excluded{};               // git's pathspecs
   std::string folder{};  // reads only this one; if empty, the whole current repository
+  std::string input{};   // standard input, if the selection needs it
 };
 
 // The commits that a push need not check, as arguments of rev-list.
@@ -41,7 +42,7 @@ struct Comparison {
 };
 
 // One, or one for each pushed reference with new commits.
-absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Git& git,
+absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Reporter& reporter, Git& git,
                                                       const Selection& selection);
 
 // For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
@@ -54,6 +55,6 @@ std::optional<std::string> TextInBinary(const std::string& path,
 absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Words& pathspecs,
                                Change& change);
 
-absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selection& selection);
+absl::StatusOr<Change> ReadFromGit(const Reporter& reporter, Git& git, const Selection& selection);
 
 }  // namespace decentd::review

@@ -5,19 +5,21 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/check.h"
 #include "node/questions/asking/cost.h"
 #include "node/questions/asking/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/asking/member_limit.h"
+#include "tools/decentctl/asking/member_options.h"
 #include "tools/decentctl/asking/receivers.h"
+#include "tools/decentctl/asking/terminal_observer.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/review/clone_receivers.h"
 
@@ -49,11 +51,12 @@ Transcript TextOfReview(std::vector<ChatMessage> material,
 // Call Plan, and then Ask.
 class ReviewSession {
  public:
-  ReviewSession(const Context& context, const Options& options, const OnlineSetup& setup, Step step,
-                const Division& division, Result& result)
-      : context_(context),
+  ReviewSession(const Reporter& reporter, const Options& options, const OnlineSetup& setup,
+                Client& client, Step step, const Division& division, Result& result)
+      : reporter_(reporter),
         options_(options),
         setup_(setup),
+        client_(client),
         division_(division),
         result_(result),
         step_(std::move(step)),
@@ -62,15 +65,16 @@ class ReviewSession {
   // The estimate and the limits apply to all new parts together, before the first one costs money.
   std::optional<ExitCode> Plan() {
     ChooseTasks(extent());
-    if (options_.estimate) return PrintEstimate();
+    if (options_.cost.estimate) return PrintEstimate();
     // Less context costs a review less than fewer members do.
     if (extent() == Extent::kFiles && ExceedsCostLimits()) ChooseTasks(Extent::kFunctions);
-    const std::optional<ExitCode> ended = Afford(context_);
+    const std::optional<ExitCode> ended = Afford();
     if (!ended && options_.in_hook) AnnounceLongReview();
     return ended;
   }
 
   std::vector<Task> Ask(absl::Duration timeout) && {
+    timeout_ = timeout;
     if (options_.again) {
       earlier_.SetTooManyBytes(std::nullopt);
       for (const Task& task : earlier_.Candidates(extent())) earlier_.Forget(task);
@@ -79,7 +83,7 @@ class ReviewSession {
       // After a failure, the further parts would probably fail too, and cost money.
       if (result_.failure != ExitCode::kOk) break;
       if (!task.rounds.empty() && !task.is_running()) continue;
-      ExitCode ended = Obtain(task, timeout);
+      ExitCode ended = Obtain(task);
       if (ended == ExitCode::kOk && !task.proofs.back()->aggregate)
         ended = ExitCode::kFailedAsAgreed;
       result_.cancelled = ended != ExitCode::kOk && IsCancelled(task);
@@ -169,7 +173,7 @@ class ReviewSession {
   }
 
   bool ExceedsCostLimits() const {
-    return options_.cost_limits.any() && !options_.cost_limits.Allow(ExpectedCost().cost);
+    return options_.cost.limits.any() && !options_.cost.limits.Allow(ExpectedCost().cost);
   }
 
   // The user cannot add --estimate to a command of git.
@@ -177,37 +181,54 @@ class ReviewSession {
     constexpr int kRoundsOfLongReview = 3;
     const auto rounds =
         std::ranges::count_if(tasks_, [](const Task& task) { return task.rounds.empty(); });
-    if (rounds < kRoundsOfLongReview) return;
+    if (rounds < kRoundsOfLongReview || reporter_.terminal() == nullptr) return;
     const CostEstimate estimate = ExpectedCost();
     const Cost& cost = estimate.cost;
-    context_.err << "Estimate: " << rounds << " rounds"
-                 << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens)
-                                           : "")
-                 << (cost.usd > 0 ? ", " + FormatUsd(*cost.usd) : "")
-                 << (estimate.includes_thinking ? "" : ", without thinking")
-                 << ". Ctrl-C stops the review.\n";
+    reporter_.terminal()->err << "Estimate: " << rounds << " rounds"
+                              << (cost.total_tokens > 0
+                                      ? absl::StrFormat(", %.0f tokens", *cost.total_tokens)
+                                      : "")
+                              << (cost.usd > 0 ? ", " + FormatUsd(*cost.usd) : "")
+                              << (estimate.includes_thinking ? "" : ", without thinking")
+                              << ". Ctrl-C stops the review.\n";
   }
 
-  std::optional<ExitCode> Afford(const Context& context) {
-    if (!options_.estimate && !options_.cost_limits.any()) return std::nullopt;
+  // Of all new rounds together. Empty if there is none.
+  OrFailure<CostEstimates> EstimateNewRounds() {
     std::vector<size_t> sizes = SizesOfNewQuestions(step_.query);
-    if (sizes.empty()) return std::nullopt;
+    if (sizes.empty()) return CostEstimates();
     sizes.pop_back();  // the step's own
-    return ApplyCostOptions(context, options_, setup_, step_, sizes);
+    return client_.Estimate(step_.query, sizes);
+  }
+
+  std::optional<ExitCode> Afford() {
+    if (!options_.cost.limits.any()) return std::nullopt;
+    const OrFailure<CostEstimates> reply = EstimateNewRounds();
+    if (const auto* failure = std::get_if<Failure>(&reply)) return reporter_.Fail(*failure);
+    const auto& estimates = std::get<CostEstimates>(reply);
+    if (estimates.empty()) return std::nullopt;
+    const OrFailure<CostFit> fit = FitToLimits(estimates, setup_.trusted(), step_);
+    if (const auto* failure = std::get_if<Failure>(&fit)) return reporter_.Fail(*failure);
+    WarnOfCostFit(reporter_, std::get<CostFit>(fit));
+    return std::nullopt;
   }
 
   ExitCode PrintEstimate() {
-    context_.err << "This assumes replies as long as in recent rounds. Many findings cost more.\n";
-    std::ostringstream estimate;
-    const auto ended =
-        Afford({estimate, context_.err, context_.in, context_.invocation, {}, context_.screen});
-    if (ended && *ended != ExitCode::kOk) return *ended;
-    if (!ended) {
-      estimate << (options_.json ? Dump(Json::array({ToJson(CostEstimate{0, {0.0, 0.0}})}))
-                                 : "MEMBERS  TOKENS       USD\nall           0  0.000000\n");
+    Require(reporter_.terminal() != nullptr, "only a command has --estimate");
+    const Context& context = *reporter_.terminal();
+    context.err << "This assumes replies as long as in recent rounds. Many findings cost more.\n";
+    const OrFailure<CostEstimates> reply = EstimateNewRounds();
+    if (const auto* failure = std::get_if<Failure>(&reply)) return reporter_.Fail(*failure);
+    const auto& estimates = std::get<CostEstimates>(reply);
+    EstimateReport report{options_.json ? Dump(Json::array({ToJson(CostEstimate{0, {0.0, 0.0}})}))
+                                        : "MEMBERS  TOKENS       USD\nall           0  0.000000\n",
+                          ""};
+    if (!estimates.empty()) {
+      report = ReportOfEstimates(estimates, setup_.trusted(), step_.query, options_.json);
     }
     for (const Task& task : tasks_) result_.read.merge(PathsOf(task.part));
-    context_.out << WithFiles(estimate.str(), result_, options_.json);
+    context.err << report.notes;
+    context.out << WithFiles(report.table, result_, options_.json);
     return ExitCode::kOk;
   }
 
@@ -221,14 +242,14 @@ class ReviewSession {
   }
 
   // After kOk, the task has a proof.
-  ExitCode Obtain(Task& task, absl::Duration timeout) {
-    if (!options_.quiet) {
+  ExitCode Obtain(Task& task) {
+    if (const Context* terminal = reporter_.terminal(); terminal != nullptr && !options_.quiet) {
       const auto number = &task - tasks_.data() + 1;
-      context_.err << "Reviewing " << PrintableLine(result_.change.title)
-                   << (tasks_.size() > 1 ? Concat(", part ", number, " of ", tasks_.size()) : "")
-                   << ": " << FormatCount(PathsOf(task.part).size(), "file") << "\n";
+      terminal->err << "Reviewing " << PrintableLine(result_.change.title)
+                    << (tasks_.size() > 1 ? Concat(", part ", number, " of ", tasks_.size()) : "")
+                    << ": " << FormatCount(PathsOf(task.part).size(), "file") << "\n";
     }
-    const absl::Time deadline = absl::Now() + timeout;
+    const absl::Time deadline = absl::Now() + timeout_;
     while (true) {
       task = {task.part, task.extent};
       std::shared_ptr<void> lock = earlier_.Lock();
@@ -253,7 +274,7 @@ class ReviewSession {
     while (earlier_.IsRunning(round)) {
       if (Cancels() || Interruption::Count() > 0) return ExitCode::kFailedAsAgreed;
       if (absl::Now() >= deadline) {
-        return context_.Fail(
+        return reporter_.Fail(
             ExitCode::kTimedOut,
             Concat("no decision within --timeout ", options_.timeout,
                    "; repeat the review to wait for the same round, or add --again"));
@@ -276,7 +297,7 @@ class ReviewSession {
       if (!too_long && !too_dear) return ended;
       // With a margin, or each slightly smaller part would be paid for twice too.
       if (too_long) earlier_.SetTooManyBytes(BytesOf(task) * 3 / 4);
-      context_.Warn("asking again with only the changed functions, as --context functions does");
+      reporter_.Warn("asking again with only the changed functions, as --context functions does");
       task.rounds.resize(task.proofs.size());
     }
     NoteSmallerExtent();
@@ -292,34 +313,52 @@ class ReviewSession {
     return state.ok() && state->obstacle.code == "context_length_exceeded";
   }
 
+  OrFailure<Answered> AskPart(const Task& task, Extent asked_extent,
+                              std::function<void(const RoundId&)> on_round) {
+    InquiryRequest request;
+    request.policy = kReviewModelName;
+    request.SetText(
+        TextOfReview(division_.Question(task.part, asked_extent), step_.query.receivers()));
+    const MemberOptions chosen{.members = options_.members, .committee = committee()};
+    if (const absl::Status known = ChooseMembers(options_, setup_, chosen, request); !known.ok()) {
+      return Failure{Failure::Kind::kInvalidRequest, MessageOf(known)};
+    }
+    const Waiting waiting{absl::Now() + timeout_, std::move(on_round),
+                          [this] { return Cancels(); }};
+    if (const Context* terminal = reporter_.terminal()) {
+      const Display display{.quiet = options_.quiet, .json = options_.json};
+      TerminalObserver observer(*terminal, {.display = display, .needs_proof = options_.json},
+                                waiting);
+      return client_.Ask(std::move(request), observer);
+    }
+    QuietObserver observer(reporter_, waiting);
+    return client_.Ask(std::move(request), observer);
+  }
+
   ExitCode AskRound(Task& task, Extent asked_extent, std::shared_ptr<void>& lock) {
     const Cost spent{static_cast<double>(result_.bill.total_tokens()), result_.bill.usd()};
-    if (!options_.cost_limits.Allow(spent)) {
-      return context_.Fail(ExitCode::kRefused, "the review has reached its cost limit");
+    if (!options_.cost.limits.Allow(spent)) {
+      return reporter_.Fail(ExitCode::kRefused, "the review has reached its cost limit");
     }
-    AskOptions each = options_;
-    each.model = kReviewModelName;
-    each.committee = committee();
-    each.cost_limits = {};
-    each.cancels = [&] { return Cancels(); };
     absl::Status recorded;
-    each.on_round = [&](const RoundId& round) {
+    const auto on_round = [&](const RoundId& round) {
       task.rounds.push_back(round);
       recorded = earlier_.Record(task);
       lock.reset();
       RememberParts(tasks_);
       options_.on_round(round);
     };
-    const auto asked =
-        Inquire(context_, each,
-                TextOfReview(division_.Question(task.part, asked_extent), step_.query.receivers()));
-    const auto* answered = std::get_if<Answered>(&asked);
-    if (answered == nullptr) return std::get<ExitCode>(asked);
+    const OrFailure<Answered> end = AskPart(task, asked_extent, on_round);
+    if (const auto* failure = std::get_if<Failure>(&end)) {
+      // The observer has reported an interruption.
+      return Interruption::ByPerson() ? ExitCode::kFailedAsAgreed : reporter_.Fail(*failure);
+    }
+    const auto* answered = &std::get<Answered>(end);
     if (finished_.empty()) {
-      if (options_.interactive) result_.interruption = std::make_shared<Interruption>();
+      if (reporter_.terminal() != nullptr) result_.interruption = std::make_shared<Interruption>();
       if (!recorded.ok())
-        context_.Warn("the next review cannot reuse this one: " + MessageOf(recorded));
-      WarnOfUnpriced(context_, options_, *answered);
+        reporter_.Warn("the next review cannot reuse this one: " + MessageOf(recorded));
+      WarnOfUnpriced(reporter_, options_.cost.limits, *answered);
     }
     finished_.emplace_back(answered->proof->round);
     task.proofs.push_back(answered->proof);
@@ -327,15 +366,17 @@ class ReviewSession {
     return ExitCode::kOk;
   }
 
-  const Context& context_;
+  const Reporter reporter_;
   const Options& options_;
   const OnlineSetup& setup_;
+  Client& client_;
   const Division& division_;
   Result& result_;
   Step step_;  // has the members and the committee of all parts
   const EarlierRounds earlier_;
   std::vector<Task> tasks_;
   std::vector<CancelMark> finished_;  // of the rounds that this call has asked
+  absl::Duration timeout_;            // for each part
   bool has_noted_extent_ = false;
 };
 
@@ -345,10 +386,10 @@ struct AdmittedClones {
   std::vector<JobAudience> lasting{};
 };
 
-std::string AdviseOnOmitted(const Context& context, const Roster& roster, const Query& query,
+std::string AdviseOnOmitted(const Reporter& reporter, const Roster& roster, const Query& query,
                             const MemberList& omitted) {
   const auto command = [&](const Audience& audience) {
-    return context.invocation.Advised("review --set-members " + NamesForFlag(audience.members));
+    return reporter.invocation().Advised("review --set-members " + NamesForFlag(audience.members));
   };
   const Audience asked = AudienceOf(roster, query);
   return Concat("\n  To send the clone's code to ", PrintableLine(ListOfModels(omitted)),
@@ -359,45 +400,45 @@ std::string AdviseOnOmitted(const Context& context, const Roster& roster, const 
 // Whether a review that cannot pass asks nobody. A person waits for a push, but a program needs the
 // findings and their status, also if git has started it.
 bool RefusesEarly(const Options& options) {
-  return options.selection.pushed_to && options.gate() && !options.estimate && !options.json &&
+  return options.selection.pushed_to && options.gate() && !options.cost.estimate && !options.json &&
          options.format == "text";
 }
 
 // Limits the request to the receivers that all clones share, unless the user adds others.
-std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context,
+std::variant<AdmittedClones, ExitCode> AdmitForClones(const Reporter& reporter,
                                                       const Options& options,
                                                       const OnlineSetup& setup,
                                                       const std::vector<Git>& clones,
                                                       InquiryRequest& request, Result& result) {
-  const bool may_ask = options.interactive && !options.in_hook && !options.quiet && !options.json &&
-                       !options.estimate;
+  const bool may_ask =
+      !options.in_hook && !options.quiet && !options.json && !options.cost.estimate;
   AdmittedClones all;
   for (const Git& clone : clones) {
     const absl::StatusOr<std::optional<JobAudience>> known = LoadReceivers(clone, setup);
-    if (!known.ok()) return FailOfCouncil(known.status(), context);
+    if (!known.ok()) return reporter.Fail(FailureOf(known.status()));
     const std::string name = clones.size() == 1 ? "this clone" : PrintableLine(clone.root());
     const RepeatedJob job{"the code of " + name, *known,
                           PlaceOfCouncil(options, setup.earlier, options.in_hook), may_ask};
     NewQuery query = request;
-    std::ostringstream warning;
-    const Context held{context.out, warning, context.in, context.invocation, {}, context.screen};
-    const absl::StatusOr<AdmittedAudience> one =
-        AdmitReceivers(RefusesEarly(options) ? held : context, *setup.roster, job, query);
-    if (!one.ok()) return context.Fail(ExitCode::kUsage, one.status());
+    Remarks held;
+    const absl::StatusOr<AdmittedAudience> one = AdmitReceivers(
+        RefusesEarly(options) ? Reporter(held, Invocation()) : reporter, *setup.roster, job, query);
+    if (!one.ok()) return reporter.Fail(ExitCode::kUsage, one.status());
     // The refusal names the omitted members, with its own commands.
-    if (one->left_out != one->omitted) context.err << warning.str();
+    if (one->left_out == one->omitted) held.warnings.clear();
+    for (const std::string& warning : held.warnings) reporter.Warn(warning);
     all.shared = CommonAudience(all.shared.value_or(one->audience), one->audience);
     all.lasting.push_back(one->lasting);
     if (one->omitted.empty()) continue;
     result.omitted = one->omitted;
-    result.about_omitted = AdviseOnOmitted(context, *setup.roster, query, one->omitted);
+    result.about_omitted = AdviseOnOmitted(reporter, *setup.roster, query, one->omitted);
   }
   request.SetText(TextOfReview(request.text(), all.shared));
   const absl::Status addressed = request.Address(&*setup.roster);
   if (addressed.ok()) return all;
-  if (IsOutsideLimit(addressed)) return context.Fail(ExitCode::kUsage, addressed);
-  return context.Fail(ExitCode::kUsage,
-                      "the code of these clones has no receiver in common; add --members");
+  if (IsOutsideLimit(addressed)) return reporter.Fail(ExitCode::kUsage, addressed);
+  return reporter.Fail(ExitCode::kUsage,
+                       "the code of these clones has no receiver in common; add --members");
 }
 
 }  // namespace
@@ -413,40 +454,43 @@ bool ExceedsContext(const CheckedBundle& proof) {
   return HasAbstention(proof, is_too_long) || std::ranges::any_of(proof.sheets, is_partial);
 }
 
-std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, const Options& options,
+std::variant<std::vector<Task>, ExitCode> AskCouncil(const Reporter& reporter,
+                                                     const Options& options,
                                                      const std::vector<Git>& clones,
                                                      const Division& division, Result& result) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok())
-    return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
-  if (!setup.ok()) return context.Fail(setup.status());
+    return reporter.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, reporter.invocation());
+  if (!setup.ok()) return reporter.Fail(setup.status());
   const Roster* roster = setup->trusted();
   if (roster == nullptr)
-    return context.Fail(ExitCode::kUsage, "a review needs a trusted roster; use --roster");
+    return reporter.Fail(ExitCode::kUsage, "a review needs a trusted roster; use --roster");
   InquiryRequest request;
   request.policy = kReviewModelName;
-  request.cost_limits = options.cost_limits;
+  request.cost_limits = options.cost.limits;
   request.SetText(
       Transcript::OfRequest(division.Question({&division.pieces().front()}, Extent::kFunctions)));
   if (absl::Status known = ApplyMembersFlag(options, options.members, roster, request);
       !known.ok()) {
-    return context.Fail(ExitCode::kUsage, known);
+    return reporter.Fail(ExitCode::kUsage, known);
   }
   PutSilentNodesLast(*setup);
   ApplyLimits(options, *setup, request);
-  const auto admission = AdmitForClones(context, options, *setup, clones, request, result);
+  const auto admission = AdmitForClones(reporter, options, *setup, clones, request, result);
   if (const auto* code = std::get_if<ExitCode>(&admission)) return *code;
   const auto& admitted = std::get<AdmittedClones>(admission);
   result.refused = RefusesEarly(options) && !result.complete();
   if (result.refused) return std::vector<Task>();
   Step step = Inquiry(std::move(request), roster).First();
   step.acted_on = !options.fail_on.empty();
-  ReviewSession session(context, options, *setup, std::move(step), division, result);
+  NodesClient client = ClientOf(options, *setup);
+  ReviewSession session(reporter, options, *setup, client, std::move(step), division, result);
   if (const std::optional<ExitCode> ended = session.Plan()) return *ended;
   for (size_t i = 0; i < clones.size(); ++i) {
     const absl::Status stored = StoreReceivers(clones[i], admitted.lasting[i]);
-    if (!stored.ok()) context.Warn("later reviews will also ask new members: " + MessageOf(stored));
+    if (!stored.ok())
+      reporter.Warn("later reviews will also ask new members: " + MessageOf(stored));
   }
   return std::move(session).Ask(*timeout);
 }

@@ -15,7 +15,8 @@ bool ExceedsContext(const CheckedBundle& proof);
 // Each piece is in one task. After a failure, some tasks have no proof. Sets the result's bill,
 // failure and numbers of parts. An exit status: after --estimate, or an error before the first
 // part. `clones`: those whose receivers count.
-std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, const Options& options,
+std::variant<std::vector<Task>, ExitCode> AskCouncil(const Reporter& reporter,
+                                                     const Options& options,
                                                      const std::vector<Git>& clones,
                                                      const Division& division, Result& result);
 

@@ -3,10 +3,11 @@
 #include "node/base/text/text.h"
 #include "node/core/second_pass.h"
 #include "node/questions/report/merge_report.h"
-#include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/asking/result_status.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/hook/call_report.h"
+#include "tools/decentctl/rounds/fetch_round.h"
 #include "tools/decentctl/rounds/known_checks.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -16,11 +17,6 @@
 
 namespace decentd {
 namespace {
-
-struct ExplainOptions : OnlineOptions {
-  std::string id = kLastRound, answer;
-  bool details = false;
-};
 
 // `wanted`: a rank, a member or a model. As with `ask`, standard output has only the answer.
 ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
@@ -72,7 +68,10 @@ std::string Explanation(const RoundReport& report, const Screen& screen, bool de
   return Concat(text, WarningsOfRound(report, screen), "\n", decision);
 }
 
-ExitCode Explain(const Context& context, const ExplainOptions& options, const OnlineSetup& setup) {
+}  // namespace
+
+ExitCode ExplainRound(const Context& context, const ExplainOptions& options,
+                      const OnlineSetup& setup) {
   const auto fetched = FetchRound(context, options, setup, options.id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const RoundReport report = ReportOf(std::get<Answered>(fetched));
@@ -91,12 +90,10 @@ ExitCode Explain(const Context& context, const ExplainOptions& options, const On
   return ExitCodeOf(report.proof);
 }
 
-}  // namespace
-
 void AddExplainCommand(CLI::App& app, Context& context) {
   const auto [explain, options] = AddOnlineCommand<ExplainOptions>(
       app, context, "explain", "Show why the winner of a round won, with the judges' reasons",
-      Explain);
+      ExplainRound);
   explain->add_option(
       "id", options->id,
       "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)");

@@ -15,7 +15,7 @@
 #include "node/questions/report/decent_json.h"
 #include "node/questions/report/merge_report.h"
 #include "node/questions/report/receipt_json.h"
-#include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/rounds/fetch_round.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/base/terminal_text.h"

@@ -10,7 +10,7 @@
 #include "node/core/second_pass.h"
 #include "node/questions/asking/proof_file.h"
 #include "node/questions/report/json.h"
-#include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/asking/connection.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/output_file.h"
@@ -20,6 +20,7 @@
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/rounds/cancel_command.h"
 #include "tools/decentctl/rounds/explain_command.h"
+#include "tools/decentctl/rounds/fetch_round.h"
 #include "tools/decentctl/rounds/known_checks.h"
 #include "tools/decentctl/rounds/recover_command.h"
 #include "tools/decentctl/rounds/since_option.h"
@@ -197,18 +198,10 @@ std::string AskerLine(const RoundId& round, const OnlineSetup& setup, const Scre
   return screen.Entry("Asked by   ", PrintableLine(summary->value.sponsor));
 }
 
-// REQUIRES: the round has no proof.
-ExitCode UnfinishedCode(const RoundSummary& round) {
-  return round.state == RoundState::kUndecided ? ExitCode::kGivenUp : ExitCode::kTimedOut;
-}
-
 // Shows a round without a proof, as a node reports it.
-ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
-                        const RoundSummary& round, const Roster* roster) {
-  if (options.json) {
-    Json json = ToJson(round, roster);
-    json["round_id"] = round.id.Hex();  // as for a finished round
-    context.out << DumpJson(json);
+void ShowUnfinished(const Context& context, bool as_json, const RoundSummary& round) {
+  if (as_json) {
+    context.out << DumpJson(UnfinishedAsJson(round));
   } else if (round.state == RoundState::kUndecided) {
     context.out
         << "State      abandoned without a decision (reported by one node, without a proof)\n"
@@ -224,60 +217,6 @@ ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
     context.out << "Proof      none yet (reported by one node)\n"
                 << "Round      " << round.id.Hex().substr(0, 8) << "\n";
   }
-  return UnfinishedCode(round);
-}
-
-absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
-  const auto rounds = AskOneOf<std::vector<RoundSummary>>(
-      setup, [](const CouncilClient& client) -> absl::StatusOr<std::vector<RoundSummary>> {
-        const auto last = client.FindRounds({.limit = 1, .id_prefix = "last"});
-        if (IsUnreachable(last.status())) return last.status();
-        if (last.ok() && !last->rounds.empty()) return last->rounds;
-        return client.ListRounds(100);  // the last round can be another key's
-      });
-  if (!rounds.ok()) return rounds.status();
-  // The list begins with the open rounds, however old they are.
-  const auto newest = std::ranges::max_element(rounds->value, {}, &RoundSummary::started_unix_ms);
-  if (newest != rounds->value.end()) return newest->id;
-  return absl::NotFoundError("the council has no round yet; ask a question with 'decentctl ask'");
-}
-
-// The round's verified proof, or the exit status after an error was reported. If there is no proof
-// and `show` is set, prints the state of the round.
-std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const RoundsOptions& options,
-                                            const OnlineSetup& setup, bool show) {
-  const absl::StatusOr<RoundId> id =
-      options.id == kLastRound ? FindLastRound(setup) : FindRound(setup.clients, options.id);
-  if (absl::IsInvalidArgument(id.status())) return context.Fail(ExitCode::kUsage, id.status());
-  if (!id.ok()) return FailOfCouncil(id.status(), context);
-  std::set<size_t> distrusted;
-  auto fetched = FetchChecked(setup.clients, 0, *id, setup.TrustedFor(*id), distrusted,
-                              [&](const std::string& what) { context.Warn(what); });
-  if (auto* bundle = std::get_if<FetchedBundle>(&fetched)) return std::move(*bundle);
-  const FetchFailure& failure = std::get<FetchFailure>(fetched);
-  if (failure.kind == FetchFailure::Kind::kInvalidProof) {
-    return context.Fail(ExitCode::kProofInvalid,
-                        "no node sent a valid proof: " + std::string(failure.status.message()));
-  }
-  // Prefers the report of a node that has not abandoned the round.
-  std::optional<RoundSummary> reported;
-  for (const auto& client : setup.clients) {
-    const auto round = client->GetRound(*id);
-    if (!round.ok()) continue;
-    reported = *round;
-    if (round->state != RoundState::kUndecided) break;
-  }
-  if (!reported) return FailOfCouncil(failure.status, context);
-  if (show) {
-    const ExitCode code = ShowUnfinished(context, options, *reported, setup.trusted());
-    if (!options.json) context.out << AskerLine(*id, setup, context.screen);
-    return code;
-  }
-  return context.Fail(
-      UnfinishedCode(*reported),
-      absl::StrCat("the round has no proof; state: ", StateName(reported->state),
-                   reported->waiting_for.empty() ? "" : ", waits for: ",
-                   PrintableLine(reported->waiting_for)));
 }
 
 ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
@@ -304,25 +243,13 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   return code;
 }
 
-// The first round of a second pass. Without it, a verifier cannot check the query.
-std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBundle& round,
-                                         const OnlineSetup& setup) {
-  if (!IsMergePass(round.query)) return std::nullopt;
-  const RoundId& id = round.query.parent->round;
-  std::set<size_t> distrusted;
-  auto first = FetchChecked(setup.clients, 0, id, setup.TrustedFor(id), distrusted,
-                            [&](const std::string& what) { context.Warn(what); });
-  if (auto* fetched = std::get_if<FetchedBundle>(&first)) return std::move(fetched->bundle);
-  context.Warn(absl::StrCat("only the second pass is known; no node sent round ", id.Hex()));
-  return std::nullopt;
-}
-
 ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
-  const auto fetched = Fetch(context, options, setup, /*show=*/false);
-  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const CheckedBundle& bundle = std::get<FetchedBundle>(fetched).bundle;
-  const std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
-  const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
+  NodesClient client = ClientOf(options, setup);
+  const OrFailure<Answered> fetched = FetchNamedRound(context, setup, client, options.id);
+  if (const auto* failure = std::get_if<Failure>(&fetched)) return Reporter(context).Fail(*failure);
+  const Answered& answered = std::get<Answered>(fetched);
+  const CheckedBundle& bundle = answered.later ? *answered.later : *answered.proof;
+  const std::string bytes = ProofFileOf(answered);
   const std::string file =
       options.out.empty() ? bundle.round.Hex().substr(0, 12) + ".bundle" : options.out;
   const ExitCode code = bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
@@ -342,27 +269,14 @@ ExitCode Export(const Context& context, const RoundsOptions& options, const Onli
 
 std::variant<Answered, ExitCode> FetchRound(const Context& context, const OnlineOptions& online,
                                             const OnlineSetup& setup, const std::string& id) {
-  RoundsOptions options;
-  options.json = online.json;
-  options.id = id;
-  auto fetched = Fetch(context, options, setup, /*show=*/true);
-  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  auto& [bundle, from] = std::get<FetchedBundle>(fetched);
-  std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
-  if (!first) return Answered{ResultOfOneRound(std::move(bundle)), from};
-  absl::StatusOr<InquiryResult> both = JoinPasses(*std::move(first), std::move(bundle));
-  if (!both.ok()) {
-    return context.Fail(ExitCode::kProofInvalid, "the second pass is invalid; failed check: " +
-                                                     PrintableLine(MessageOf(both.status())));
-  }
-  // The first winner has stayed, but the id names the second pass.
-  if (both->later && id != kLastRound) {
-    both->earlier = std::exchange(both->proof, std::exchange(both->later, nullptr));
-    both->earlier_round = both->earlier->round;
-    both->later_round.reset();
-    both->Derive();
-  }
-  return Answered{*std::move(both), from};
+  NodesClient client = ClientOf(online, setup);
+  OrFailure<Answered> fetched = FetchNamedRound(context, setup, client, id);
+  const auto* failure = std::get_if<Failure>(&fetched);
+  if (failure == nullptr) return std::get<Answered>(std::move(fetched));
+  if (!failure->state) return Reporter(context).Fail(*failure);
+  ShowUnfinished(context, online.json, *failure->state);
+  if (!online.json) context.out << AskerLine(failure->round.value(), setup, context.screen);
+  return ExplainFailure(*failure, context.invocation).code;
 }
 
 void AddRoundsCommands(CLI::App& app, Context& context) {

@@ -5,16 +5,23 @@
 #include <optional>
 #include <string>
 
+#include "absl/status/statusor.h"
 #include "crypto/signer.h"
-#include "node/core/message.h"
+#include "tools/decentctl/asking/conversation_files.h"
 #include "tools/decentctl/base/online_setup.h"
 
 namespace decentd {
 
-// Up to release 0.12, each place had a record or marks of its last question. Returns the round of
-// this question, if its answer is not stored.
-std::optional<RoundId> OpenRoundOfMarks(const std::string& stem);
-void RemoveMarks(const std::string& stem);
+// Up to release 0.13, `file` had only the answered turns. Files beside it had the stopped turns,
+// and the round of an open question. `answered`: its bytes, if it exists. NOT_FOUND without any of
+// them.
+absl::StatusOr<ConversationFile> ReadSplitConversation(const std::filesystem::path& file,
+                                                       std::optional<std::string> answered);
+void RemoveSplitFiles(const std::filesystem::path& file);
+
+// Release 0.13 kept the open rounds of all councils in one log of questions. Moves them beside
+// their conversations, and removes the log. `all` has the folders of the councils.
+void AdoptQuestionLog(const std::filesystem::path& all);
 
 // Up to release 0.5, a council had a single conversation, beside the present folders of councils.
 // Moves it to the latest place in `folder`.

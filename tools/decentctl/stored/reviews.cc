@@ -11,7 +11,6 @@
 #include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/questions/report/review_report.h"
-#include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/review/earlier_rounds.h"
 
 namespace decentd::review {

@@ -11,6 +11,7 @@
 #include "crypto/digest.h"
 #include "node/base/json/exact_json.h"
 #include "node/base/text/text.h"
+#include "tools/decentctl/base/user_text.h"
 
 namespace decentd::evaluation {
 
@@ -85,12 +86,6 @@ std::vector<std::string> Rows::ColumnNames() const {
     }
   }
   return names;
-}
-
-void RemoveMarkdownFence(std::string& text) {
-  if (re2::RE2::Replace(&text, R"(^(\s*)```\w*)", R"(\1)")) {
-    re2::RE2::Replace(&text, R"(\n```\s*$)", "");
-  }
 }
 
 std::string ColumnKey(std::string_view name) {

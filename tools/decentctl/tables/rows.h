@@ -101,9 +101,6 @@ class Rows {
   bool quotes_, of_spreadsheet_, padded_ = false, by_position_ = false;
 };
 
-// Chat programs put such a fence around a file. All lines keep their numbers.
-void RemoveMarkdownFence(std::string& text);
-
 // The name without case, spaces, '_' and '-'.
 std::string ColumnKey(std::string_view name);
 

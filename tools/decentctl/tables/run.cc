@@ -16,9 +16,9 @@
 #include "node/core/nonce_marks.h"
 #include "node/questions/asking/stopped_role.h"
 #include "node/questions/asking/unpriced.h"
-#include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/reporter.h"
 #include "tools/decentctl/tables/row_interruption.h"
 
 namespace decentd::evaluation {
@@ -262,7 +262,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     query = asker.Sign(row);
     if (IsUnreachable(query.status())) {
       const FetchFailure silent{FetchFailure::Kind::kUnreachable, query.status()};
-      return Stop{ExitCode::kUnreachable, ExplainFailure(silent, invocation_).second};
+      return Stop{ExitCode::kUnreachable, ExplainFailure(FailureOf(silent), invocation_).message};
     }
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
@@ -301,10 +301,10 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     std::unique_lock lock(mutex_);
     if (failure.kind == FetchFailure::Kind::kRefused && absl::IsAborted(failure.status)) {
       if (!halted() && absl::Now() < deadline) continue;
-      return Stop{ExitCode::kUnreachable, ExplainFailure(failure, invocation_).second};
+      return Stop{ExitCode::kUnreachable, ExplainFailure(FailureOf(failure), invocation_).message};
     }
     if (!absl::IsResourceExhausted(failure.status) || absl::Now() >= deadline || halted()) {
-      const auto [code, reason] = ExplainFailure(failure, invocation_);
+      const auto [code, reason] = ExplainFailure(FailureOf(failure), invocation_);
       if (failure.kind != FetchFailure::Kind::kRefused) budget_.AddUnproved();
       return Stop{code, reason};
     }

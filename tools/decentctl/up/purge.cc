@@ -7,8 +7,7 @@
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/stored_keys.h"
-#include "tools/decentctl/asking/last_conversation.h"
-#include "tools/decentctl/asking/question_file.h"
+#include "tools/decentctl/asking/conversation_files.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/state_folder.h"
 #include "tools/decentctl/base/table_states.h"
@@ -39,7 +38,7 @@ fs::path ConversationsOf(const fs::path& folder) {
   OnlineOptions options;
   options.config = ClientFileIn(folder);
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
-  const fs::path conversations = setup.ok() ? LastConversation(*setup).folder() : "";
+  const fs::path conversations = setup.ok() ? FolderOfConversations(*setup) : "";
   return Exists(conversations) ? conversations : "";
 }
 
@@ -139,8 +138,7 @@ absl::Status DeleteWhole(const fs::path& path) {
 // Only the client's files lead to the conversations, and only CompleteFile marks the folder as a
 // council. They therefore stay until the files before them are gone.
 absl::Status DeleteCouncil(const fs::path& folder) {
-  absl::Status status = DeleteWhole(ConversationsOf(folder));
-  ForgetQuestions();  // the log names the council's models
+  absl::Status status = RemoveConversations(ConversationsOf(folder));
   if (status.ok() && LastFolder() == folder) {
     status = DeleteWhole(LocalClientLink(ProcessEnvironment()));
   }

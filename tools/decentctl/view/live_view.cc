@@ -102,11 +102,6 @@ void LiveView::OnStatus(const NodeStatus& status) {
   progress_.Apply(status);
 }
 
-std::vector<std::string> LiveView::Problems(bool abstained) {
-  std::lock_guard lock(mutex_);
-  return progress_.Problems(abstained);
-}
-
 void LiveView::Note(const std::string& text) {
   std::lock_guard lock(mutex_);
   if (mode_ == Mode::kQuiet) return;

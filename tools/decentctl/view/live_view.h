@@ -35,8 +35,6 @@ class LiveView {
   // A council's drafts appear only in the picture.
   void OnDrafts(const ShownDrafts& drafts);
   void OnStatus(const NodeStatus& status);
-  // The errors of the members that have not delivered; `abstained` includes those that gave up.
-  std::vector<std::string> Problems(bool abstained);
   // Writes a permanent line, for example about a lost connection.
   void Note(const std::string& text);
   // The events start again, from another node.

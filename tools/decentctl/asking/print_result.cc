@@ -1,4 +1,4 @@
-#include "tools/decentctl/ask/print_result.h"
+#include "tools/decentctl/asking/print_result.h"
 
 #include <unistd.h>
 
@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "node/base/json/exact_json.h"
+#include "node/base/json/reader.h"
 #include "node/base/text/text.h"
 #include "node/proof/facts.h"
 #include "node/questions/report/check_report.h"
@@ -32,22 +34,22 @@ void PrintWarnings(const Context& context, const std::vector<std::string>& warni
   }
 }
 
-bool DeliversAnswer(const AskOptions& options, const RoundReport& report) {
+bool DeliversAnswer(const Presentation& how, const RoundReport& report) {
   if (report.winner == nullptr || !report.delivery.cause.empty()) return false;
   // A script would run the action.
-  return !options.judge_harm ||
-         PassesGate(report.proof, WinnerIn(*report.proof.aggregate), options.min_score.value());
+  return !report.proof.query.judge_harm ||
+         PassesGate(report.proof, WinnerIn(*report.proof.aggregate), how.gates.min_score.value());
 }
 
 // The answer can be a patch, so a program gets its exact bytes.
-std::string QuietAnswer(const Context& context, const AskOptions& options,
+std::string QuietAnswer(const Context& context, const Presentation& how,
                         const RoundReport& report) {
   if (const auto check = CheckOf(report)) return Concat(CheckOutcomeName(check->outcome), "\n");
-  if (!DeliversAnswer(options, report)) return "";
-  std::string text = TextWithCalls(report.delivery.reply);
+  if (!DeliversAnswer(how, report)) return "";
+  std::string text = how.value ? DumpExactJson(*how.value) : TextWithCalls(report.delivery.reply);
   if (context.screen.terminal) return AnswerText(text, Screen());
   // A shell's `read` skips a last line without a line break.
-  if (options.answer_files.empty() && !text.ends_with('\n')) text += '\n';
+  if (!how.keeps_exact_file && !text.ends_with('\n')) text += '\n';
   return text;
 }
 
@@ -74,19 +76,14 @@ std::vector<std::string> WarningsWithoutSummary(const Context& context, const Ro
   return warnings;
 }
 
-void AddStepsAfterCheck(const Context& context, const AskOptions& options,
-                        const RoundReport& report, bool is_stored, std::vector<NextStep>& steps) {
+void AddStepsAfterCheck(const Context& context, const Presentation& how, const RoundReport& report,
+                        std::vector<NextStep>& steps) {
   const CheckReport check = CheckOf(report).value();
   const bool is_disputed =
       check.outcome == CheckOutcome::kContradicted || check.outcome == CheckOutcome::kDoubted;
   const std::string id = report.proof.round.Hex().substr(0, 8);
-  if (is_stored && is_disputed) {
-    // The members of a check receive no follow-up without a new choice.
-    const std::vector<std::string>& members = report.proof.query.members;
-    const std::string ask = options.remembers && !members.empty()
-                                ? Concat("ask --continue-from ", id, " -m ", members[0])
-                                : "ask -c";
-    steps.push_back({"Repair", context.invocation.Advised(ask + " \"fix that\"")});
+  if (!how.repair.empty() && is_disputed) {
+    steps.push_back({"Repair", context.invocation.Advised(how.repair + " \"fix that\"")});
   }
   if (const CheckReport::Result* other = AcceptedResultOf(check)) {
     steps.push_back({"Other result", context.invocation.Advised(
@@ -102,74 +99,81 @@ bool CanBeChecked(const RoundReport& report) {
          std::ranges::count_if(report.proof.roster.nodes(), &RosterNode::worker) > 1;
 }
 
-std::string SummaryOfResult(const Context& context, const AskOptions& options,
+std::string SummaryOfResult(const Context& context, const Presentation& how,
                             const Answered& answered, const Screen& screen) {
   const RoundReport report = ReportOf(answered);
-  if (options.merge_from && report.later != nullptr) {
+  if (how.is_revision && report.later != nullptr) {
     return ReportOfKeptAnswer(report, screen, context.invocation);
   }
   Summary summary = SummaryOfRound(report, screen, context.invocation);
   if (IsCheck(report.proof.query)) {
-    AddStepsAfterCheck(context, options, report, answered.is_remembered, summary.steps);
-  } else if (answered.is_remembered && CanBeChecked(report)) {
+    AddStepsAfterCheck(context, how, report, summary.steps);
+  } else if (how.is_stored && CanBeChecked(report)) {
     summary.steps.push_back({"Check", context.invocation.Advised("check")});
   }
   return SummaryText(std::move(summary), screen);
 }
 
+}  // namespace
+
 // The user reads a refused text too, but not on the stream that a program takes for the result.
-void PrintForPerson(const Context& context, const AskOptions& options, const Answered& answered) {
+void PrintForPerson(const Context& context, const Presentation& how, const Answered& answered) {
   const RoundReport report = ReportOf(answered);
   const bool is_check = IsCheck(report.proof.query);
-  const bool has_report = !options.json && (options.short_report || options.details || is_check);
+  const bool has_report =
+      !how.display.json && (how.display.short_report || how.display.details || is_check);
   std::ostream& out = has_report ? context.out : context.err;
   const Screen screen = has_report ? context.screen : ScreenOfErrors(context);
-  bool has_text = answered.has_text;
-  if (!has_report && DeliversAnswer(options, report)) {
+  bool has_text = how.shows_text;
+  if (!has_report && DeliversAnswer(how, report)) {
     if (report.confidence.level == ConfidenceLevel::kRejected) out << WarningAbove(report, screen);
     Answer rest = report.delivery.reply;
     if (has_text) rest.text.clear();
-    context.out << AnswerAndCalls(rest, context.screen) << std::flush;
+    context.out << (how.value ? PrintableJson(DumpExactJson(*how.value)) + "\n"
+                              : AnswerAndCalls(rest, context.screen))
+                << std::flush;
     has_text = true;
-  } else if (!is_check || options.details) {
+  } else if (!is_check || how.display.details) {
     const std::string answers = DescribeAnswers(report, screen, has_text);
     out << answers;
     has_text |= !answers.empty();
   }
   if (has_text) out << "\n" << std::flush;
   PrintWarnings(context, WarningsOf(report, /*with_absent=*/true));
-  if (options.details) out << DescribeRound(report, screen);
-  if (!options.details || (options.merge_from && report.later != nullptr)) {
-    out << SummaryOfResult(context, options, answered, screen);
+  if (how.display.details) out << DescribeRound(report, screen);
+  if (!how.display.details || (how.is_revision && report.later != nullptr)) {
+    out << SummaryOfResult(context, how, answered, screen);
   }
   out.flush();
 }
 
-}  // namespace
-
-ExitCode PrintResult(const Context& context, const AskOptions& options, const Answered& answered) {
+ExitCode PrintResult(const Context& context, const Presentation& how, const Answered& answered) {
   using enum Delivery::Ending;
   const RoundReport report = ReportOf(answered);
   const Delivery& delivery = report.delivery;
-  if (options.json) {
+  // The user still reads such an answer, below its warning.
+  const bool shows_withheld =
+      delivery.withheld_by_default && !how.display.quiet && !how.display.json;
+  if (how.display.json) {
     nlohmann::ordered_json json = RoundAsJson(report);
     json["proof_from"] = answered.from;
+    if (how.value) json["value"] = ParseJson<Json>(DumpExactJson(*how.value));
     context.out << DumpJson(json) << std::flush;
   }
-  if (ShowsWithheldAnswer(options, delivery)) {
-    PrintForPerson(context, options, answered);
+  if (shows_withheld) {
+    PrintForPerson(context, how, answered);
   } else if (delivery.ending == kLowConfidence) {
-    return ExitCodeFor(context, options, report);
-  } else if (options.json) {
+    return ExitCodeFor(context, report, how.gates, shows_withheld);
+  } else if (how.display.json) {
     PrintWarnings(context, WarningsOf(report, /*with_absent=*/false));
-  } else if (options.quiet) {
-    context.out << QuietAnswer(context, options, report) << std::flush;
+  } else if (how.display.quiet) {
+    context.out << QuietAnswer(context, how, report) << std::flush;
     PrintWarnings(context, WarningsWithoutSummary(context, report));
   } else {
-    PrintForPerson(context, options, answered);
+    PrintForPerson(context, how, answered);
     if (delivery.ending == kWithheld) return ExitCode::kCallWithheld;  // the summary has the cause
   }
-  return ExitCodeFor(context, options, report);
+  return ExitCodeFor(context, report, how.gates, shows_withheld);
 }
 
 }  // namespace decentd
