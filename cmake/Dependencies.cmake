@@ -24,6 +24,8 @@ pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 find_package(Iconv REQUIRED)
 pkg_check_modules(file_formats REQUIRED IMPORTED_TARGET expat libzip zlib)
+# Not by pkg-config, whose flags would keep decentctl from using the precompiled headers.
+find_library(EDIT_LIBRARY edit REQUIRED)
 pkg_check_modules(md4c IMPORTED_TARGET md4c)
 if(NOT md4c_FOUND)
   message(WARNING "md4c is missing (Debian: libmd4c-dev), so a terminal shows Markdown as its source")

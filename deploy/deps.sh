@@ -41,6 +41,7 @@ linked=(
   libzip-dev libexpat1-dev                      # Office files
   zlib1g-dev                                    # pictures as PNG
   libmd4c-dev                                   # Markdown on a terminal
+  libedit-dev                                   # the line editor of the chat
 )
 # shellcheck disable=SC2034
 group_build=("${group_tools[@]}" "${linked[@]}")
@@ -58,7 +59,7 @@ group_arm64=("${group_tools[@]}" "${linked[@]/%/:arm64}" crossbuild-essential-ar
 group_conda=(
   cxx-compiler binutils cmake ninja pkg-config nlohmann_json cli11 libboost-headers
   libgrpc libsodium openssl rocksdb libcurl yaml-cpp spdlog prometheus-cpp libutf8proc zlib
-  libiconv libzip expat python libgomp
+  libiconv libzip libedit expat python libgomp
 )
 group_pdf=(
   poppler-utils poppler-data  # pdftotext, and its tables for Asian fonts
@@ -87,6 +88,7 @@ group_library=(
   libzip4 libexpat1              # Office files
   zlib1g                         # pictures as PNG
   libmd4c0                       # Markdown on a terminal
+  libedit2                       # the line editor of the chat
   libstdc++6 libgcc-s1 libc6
 )
 # shellcheck disable=SC2034

@@ -26,6 +26,8 @@ make_relocatable() {
   cp -L "$loader" "$lib/ld.so"
   # iconv loads its tables at run time. Those of the system can be missing, or need another C library.
   cp -rL "$(dirname "$(realpath "$loader")")/gconv" "$lib"
+  # The chat's line editor needs the widths of characters, in the format of this C library.
+  install -D -m 644 /usr/lib/locale/C.utf8/LC_CTYPE "$lib/locale/C.utf8/LC_CTYPE"
   # Not the file of this machine, which can contain private authorities.
   awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$lib/ca-certificates.crt"
   add_licences "$prefix/share/doc/decentd/third-party" "${libraries[@]}"

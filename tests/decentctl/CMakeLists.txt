@@ -16,6 +16,7 @@ decentd_test(decentctl_online_test
     ask_command_test.cc
     doctor_test.cc
     drill_test.cc
+    front_ends_test.cc
     live_view_test.cc
     model_check_test.cc
     proof_commands_test.cc

@@ -58,7 +58,7 @@ def review(council: Any) -> None:
 def check_twice(council: Any) -> None:
     council.converse(DOCUMENT_TOKENS, 1, options=["-m", "decent-solo:alice"])
     council.check()
-    council.ask("--continue", "And the rest?")
+    council.ask("--continue", "And the rest?", "-m", "decent-solo:alice")
     council.check()
 
 

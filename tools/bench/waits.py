@@ -148,6 +148,7 @@ def silent_server(scene: Scene) -> float:
         command = [programs.program("decentctl"), "ask", "Lost?", "--timeout", "30s"]
         subprocess.run(
             [*command, *scene.cluster.at()],
+            stdin=subprocess.DEVNULL,
             env=programs.environment(),
             capture_output=True,
             check=False,

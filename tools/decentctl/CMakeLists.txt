@@ -4,7 +4,7 @@ add_subdirectory(secrets)
 add_subdirectory(tables/grading)
 set(libraries
   api client codec config core crypto daemon_models documents evaluation help_pages history llm process proof runtime secrets storage tool_cluster
-  CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
+  CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json ${EDIT_LIBRARY}
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
 if(md4c_FOUND)
   list(APPEND libraries PkgConfig::md4c)
@@ -17,7 +17,7 @@ target_link_libraries(decentctl_online PUBLIC ${libraries})
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX "^(main\\.cc$|cluster/|secrets/|tables/grading/)")
 set(paths_of_tables "tables/")
-set(paths_of_asking "((ask|asking|review|rounds)/|stored/(conversations|reviews))")
+set(paths_of_asking "((ask|asking|chat|review|rounds)/|stored/(conversations|reviews))")
 set(paths_of_hook "(hook/|operate/(doctor|drill)/|stored/hook)")
 set(paths_of_setup "(operate|up|stored)/")
 set(paths_of_shared ".")

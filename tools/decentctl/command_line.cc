@@ -36,7 +36,7 @@ constexpr AddCommands kCommandGroups[] = {
     hook::AddHookCommands, AddRoundsCommands, AddProofCommands,        AddNodeCommands,
     AddMembersCommand,     AddAuditCommand,   AddEvidenceCommands,     AddOperatorCommands,
     AddDatabaseCommands,   AddDoctorCommand,  AddDrillCommand,         AddContainersCommand,
-    AddCompletionCommands, AddAccessCommands, AddUsageCommand,
+    AddCompletionCommands, AddAccessCommands, AddUsageCommand,         AddChatCommand,
 };
 
 constexpr char kPurpose[] = "Ask a council of language models, and verify its decisions";

@@ -11,7 +11,8 @@ namespace decentd {
 inline constexpr char kFirstSteps[] = R"(First steps:
   decentctl models  List the models that you can use
   decentctl up MODEL MODEL MODEL  Start a council on this machine
-  decentctl ask "QUESTION"  Ask it
+  decentctl chat  Talk with it
+  decentctl ask "QUESTION"  Ask it one question
   decentctl ask -c "FOLLOW-UP"  Continue the last conversation
   decentctl ask -m MODEL "WHY?"  Ask only one of its models
   decentctl check  Let the council check that answer
@@ -29,9 +30,10 @@ inline constexpr char kFirstSteps[] = R"(First steps:
 'decentctl help exit-status' the exit statuses.
 )";
 
-inline constexpr std::string_view kAskingCommands = "ask,check,judge,review,batch,evaluate";
+inline constexpr std::string_view kAskingCommands = "ask,chat,check,judge,review,batch,evaluate";
 inline constexpr help::Group kHelpGroups[] = {
-    {"decentctl", "Commands", "ask check review batch up down models rounds explain members usage"},
+    {"decentctl", "Commands",
+     "chat ask check review batch up down models rounds explain members usage"},
     {"decentctl", "Setup commands", "status doctor keys completion help"},
     {"decentctl", "Agent commands", "mcp hook judge"},
     {"decentctl", "Test commands", "evaluate drill replay"},
@@ -42,7 +44,9 @@ inline constexpr help::Group kHelpGroups[] = {
     {"roster", "File commands", "create add replace remove upgrade line from-line"},
     {"roster", "Switching commands", "adopt retire"},
 
-    {"ask", "Options", "--continue --continue-from --model --file --stdin"},
+    {"ask", "Options", "--continue --continue-from --model --file"},
+    {"ask", "Input", "--stdin"},
+    {"chat", "Options", "--continue --model --file --system"},
     {"check", "Options", "--answer-file --model --fail-on"},
     {"check", "Input", "--file --stdin --encoding"},
     {"batch", "Options", "--prompt --labels --out --model --estimate"},
@@ -85,7 +89,8 @@ inline constexpr help::Group kHelpGroups[] = {
 inline constexpr std::pair<std::string_view, std::string_view> kOtherNames[] = {
     {"start serve restart", "up"},
     {"stop", "down"},
-    {"run chat prompt", "ask"},
+    {"run repl talk", "chat"},
+    {"prompt", "ask"},
     {"history search logs ls list", "rounds ls"},
     {"cost", "members"},
     {"budget spending", "usage"},

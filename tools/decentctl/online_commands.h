@@ -7,6 +7,7 @@
 namespace decentd {
 
 void AddAskCommands(CLI::App& app, Context& context);       // ask, judge, and the next one
+void AddChatCommand(CLI::App& app, Context& context);       // chat
 void AddEvaluateCommand(CLI::App& app, Context& context);   // evaluate
 void AddBatchCommand(CLI::App& app, Context& context);      // batch
 void AddReviewCommand(CLI::App& app, Context& context);     // review

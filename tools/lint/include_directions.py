@@ -118,6 +118,7 @@ LAYERS = {
         "tables/": ("asking/", "tables/grading/"),
         # Some commands report on another command's work, or continue it.
         "ask/": ("asking/", "review/review.h"),
+        "chat/": ("asking/", "rounds/explain_command.h"),
         "rounds/": ("asking/", "hook/call_report.h"),
         "up/": ("asking/", "hook/"),
         "operate/": ("asking/",),

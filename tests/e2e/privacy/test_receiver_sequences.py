@@ -13,6 +13,7 @@ import unittest
 
 from ask_steps import Ask
 from brief import sample
+from chat_steps import Chat
 from check_steps import Check, Judge, Review
 from oracle import Finding, Ledger, Refusal
 from overlap_steps import Overlap
@@ -35,8 +36,9 @@ class Mix:
 
 
 ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers"), (Review, "of_file")]
-ASKS += [(Overlap, "around_question")] * 2
+ASKS += [(Overlap, "around_question"), (Chat, "converse")] * 2
 OF_LAST = [*[(Ask, "follow")] * 5, (Check, "of_last"), (Check, "of_last"), (Ask, "forget")]
+OF_LAST += [(Chat, "converse")] * 2
 OF_ID = [*[(Check, "of_id")] * 3, *[(Ask, "follow_id")] * 3, (Ask, "revise")]
 OF_STORED = [*[(Http, "follow")] * 6, (Http, "check"), (Http, "revise")]
 REQUESTS = [(Http, "ask"), (Http, "ask"), (Mcp, "call")]

@@ -1,0 +1,429 @@
+#include "tools/decentctl/chat/chat.h"
+
+#include <unistd.h>
+#include <wordexp.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "node/base/text/text.h"
+#include "node/core/check.h"
+#include "node/questions/report/unconfirmed_answer.h"
+#include "tools/decentctl/asking/checking.h"
+#include "tools/decentctl/asking/member_limit.h"
+#include "tools/decentctl/asking/open_conversation.h"
+#include "tools/decentctl/asking/question_input.h"
+#include "tools/decentctl/asking/revising.h"
+#include "tools/decentctl/base/council_choice.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/rounds/explain_command.h"
+#include "tools/decentctl/view/answer_text.h"
+#include "tools/decentctl/view/member_names.h"
+
+namespace decentd::chat {
+namespace {
+
+constexpr Display kChatDisplay{.in_chat = true};
+constexpr size_t kMaxUndoneStates = 20;  // each has the whole conversation
+constexpr size_t kDigitsOfId = 8;
+
+std::string ShortId(const RoundId& round) { return round.Hex().substr(0, kDigitsOfId); }
+
+// "a, b and c"
+std::string ListWithAnd(const Roster& roster, const MemberList& members) {
+  std::vector<std::string> names = NamesIn(members);
+  const MemberNames labels(&roster);
+  if (names.size() < 2) return labels.List(names);
+  const std::string last = labels(names.back());
+  names.pop_back();
+  return Concat(labels.List(names), " and ", last);
+}
+
+// One path as it is, or else the paths that a shell would find, as after dragging a file here.
+std::vector<std::string> PathsIn(const std::string& words) {
+  wordexp_t found{};
+  if (up::Exists(words) || wordexp(words.c_str(), &found, WRDE_NOCMD) != 0) return {words};
+  std::vector<std::string> paths(found.we_wordv, found.we_wordv + found.we_wordc);
+  wordfree(&found);
+  if (const std::string spaced = Join(paths, " "); paths.empty() || up::Exists(spaced))
+    return {spaced};
+  return paths;
+}
+
+void ShowLastTurn(const Context& context, const EarlierConversation& conversation) {
+  constexpr size_t kMaxQuestionColumns = 240;
+  const auto turns = conversation.WithoutCheck();
+  const auto question = std::ranges::find(turns.rbegin(), turns.rend(), "user", &ChatMessage::role);
+  const auto count = std::ranges::count(turns, "user", &ChatMessage::role);
+  const Screen screen = Screen::Of(STDERR_FILENO);
+  context.err << screen.Indented(
+      Concat("Continuing \"", TitleOf(conversation.messages()), "\", after ",
+             FormatCount(static_cast<size_t>(count), "message"), "."),
+      0);
+  if (question == turns.rend()) return;
+  const std::string words = PrintableLine(Utf8Prefix(question->content, 4 * kMaxQuestionColumns));
+  context.err << "\n" << screen.Entry("> ", Shorten(words, kMaxQuestionColumns));
+  if (turns.back().role == "assistant")
+    context.out << AnswerText(turns.back().content, context.screen);
+  context.out.flush();
+}
+
+}  // namespace
+
+// The council as one action finds it.
+struct Chat::Connection {
+  Connection(const Context& context, const ChatOptions& options, OnlineSetup found, KeyLoader key)
+      : setup(std::move(found)),
+        client(ClientOf(options, setup, UtcOffsetOfUser(), std::move(key))),
+        asking{context,
+               kChatDisplay,
+               setup,
+               client,
+               LastConversation(options, setup),
+               DeadlineAfter(options.timeout).value()} {}
+
+  OnlineSetup setup;
+  NodesClient client;
+  Asking asking;
+};
+
+Chat::Chat(const Context& context, ChatOptions options)
+    : own_commands_([this](std::string_view words) { return OwnCommandFor(words); }),
+      context_(context),
+      options_(std::move(options)) {
+  context_.invocation = context.invocation.With(own_commands_);
+  context_.errors = nullptr;
+}
+
+Chat::~Chat() = default;
+
+const Roster& Chat::roster() const { return connection_->setup.roster.value(); }
+
+void Chat::Say(const std::string& text) const {
+  context_.err << Screen::Of(STDERR_FILENO).Indented(text, 0);
+}
+
+std::optional<std::string> Chat::OwnCommandFor(std::string_view words) const {
+  constexpr std::string_view kRepair = "ask -c ";
+  if (words == "check") return "/check";
+  if (words.starts_with("ask --merge-from ")) return "/revise";
+  if (words.starts_with("ask --accept ")) return "/accept";
+  if (words.starts_with(kRepair)) return Concat("say ", words.substr(kRepair.size()));
+  if (!words.starts_with("explain ")) return std::nullopt;
+  std::vector<std::string_view> parts = Split(words, ' ');
+  std::erase(parts, "--answer");
+  if (shown_) std::erase(parts, ShortId(*shown_));
+  return "/" + Join(parts, " ");
+}
+
+Asking* Chat::Connect() {
+  context_.screen = Screen::Of(STDOUT_FILENO);  // the window can have changed
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options_, context_.invocation);
+  if (setup.ok() && !setup->roster)
+    setup = InvalidArgument("a chat needs a trusted roster; use --roster");
+  if (!setup.ok()) {
+    context_.exit = context_.Fail(setup.status());
+    return nullptr;
+  }
+  if (!key_) key_ = KeyLoaderOf(*setup);
+  connection_ = std::make_unique<Connection>(context_, options_, *std::move(setup), key_);
+  return &connection_->asking;
+}
+
+ExitCode Chat::Open() {
+  if (const auto deadline = DeadlineAfter(options_.timeout); !deadline.ok()) {
+    return context_.Fail(ExitCode::kUsage, deadline.status());
+  }
+  Asking* asking = Connect();
+  if (asking == nullptr) return context_.exit;
+  // Another terminal can change the default council, which must not take this conversation.
+  if (asking->setup.config)
+    options_.config = up::CouncilFolder(SelectedClientFile(options_.config)).value_or("");
+  const auto status = AskInTurn<NodeStatus>(asking->setup.clients, &CouncilClient::GetStatus);
+  if (IsUnreachable(status.status())) return FailOfCouncil(status.status(), context_);
+  absl::StatusOr<Readers> readers = PickReaders(options_, asking->setup, options_.chosen);
+  if (!readers.ok()) return context_.Fail(ExitCode::kUsage, readers.status());
+  Say(ListWithAnd(roster(), AudienceOf(roster(), {}).members) + ". /help lists the commands.");
+  SetConversation(std::nullopt);
+  if (const ExitCode resumed = Resume(*asking); resumed != ExitCode::kOk) return resumed;
+  if (!options_.chosen.empty()) Pick(options_.chosen);
+  for (const std::string& path : options_.files) {
+    if (const ExitCode attached = Attach(path); attached != ExitCode::kOk) return attached;
+  }
+  return ExitCode::kOk;
+}
+
+ExitCode Chat::Resume(Asking& asking) {
+  if (!options_.continues && !options_.id) return ExitCode::kOk;
+  const auto open = [&]() -> ConversationOrExit {
+    if (!options_.id) return OpenLastConversation(asking);
+    const auto fetched = FetchRoundOfFlag(asking, "chat", *options_.id);
+    if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+    const SharedProof& proof = std::get<SharedProof>(fetched);
+    std::optional<EarlierConversation> stored = StoredCopyOf(asking.last, proof->round);
+    return stored ? *std::move(stored) : ConversationOf(proof);
+  };
+  ConversationOrExit found = open();
+  if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
+  SetConversation(std::get<EarlierConversation>(std::move(found)));
+  shown_ = conversation_.value().round;
+  ShowLastTurn(context_, conversation_.value());
+  return ExitCode::kOk;
+}
+
+MemberList Chat::NextReaders() const {
+  NewQuery query;
+  query.SetText(TextOfQuestion("", {}));
+  if (!readers_.ApplyTo(options_, connection_->setup, query).ok() ||
+      !query.Address(&roster()).ok()) {
+    return readers_.members;  // Send reports the cause
+  }
+  return query.asked().empty() ? MemberList() : AudienceOf(roster(), query).members;
+}
+
+void Chat::SetConversation(std::optional<EarlierConversation> conversation) {
+  conversation_ = std::move(conversation);
+  if (conversation_) readers_.Follow(roster(), *conversation_);
+  label_ = PrintableLine(LabelOf(roster(), readers_.mode, NextReaders()));
+}
+
+void Chat::Advance(std::optional<EarlierConversation> next) {
+  Require(next.has_value(), "the turns that this program has encoded can be decoded");
+  undone_.push_back(conversation_ ? conversation_->turns : StoredTurns());
+  if (undone_.size() > kMaxUndoneStates) undone_.pop_front();
+  SetConversation(std::move(next));
+}
+
+InquiryRequest Chat::NewRequest() const {
+  InquiryRequest request;
+  request.cost_limits = options_.cost.limits;
+  request.wait_for_all = options_.wait_for_all;
+  request.asks_about_picture = true;
+  return request;
+}
+
+void Chat::Show(const AskedTurn& asked, Presentation how) {
+  context_.screen = Screen::Of(STDOUT_FILENO);
+  if (const auto* failure = std::get_if<Failure>(&asked.end)) {
+    if (failure->kind == Failure::Kind::kCancelled) {
+      Say(asked.turns ? "Stopped. The conversation keeps your message, and /undo removes it."
+                      : "Stopped.");
+    } else if (failure->kind != Failure::Kind::kLeft) {  // the observer has explained that
+      Reporter(context_).Fail(*failure);
+    }
+    return;
+  }
+  const auto& answered = std::get<Answered>(asked.end);
+  shown_ = answered.proof->round;
+  const bool has_proposal =
+      how.is_revision && answered.later && UnconfirmedAnswerOf(*answered.later);
+  proposal_ = has_proposal ? answered.later_round : std::nullopt;
+  how.display = kChatDisplay;
+  how.shows_text = asked.shows_text;
+  PrintForPerson(context_, how, answered);
+}
+
+bool Chat::Send(std::string text) {
+  Asking* asking = Connect();
+  if (asking == nullptr) return false;
+  ChatMessage message{"user", ""};
+  AppendDocument({"text/plain", std::move(text)}, std::nullopt, message);
+  std::vector<std::string> paths;
+  for (const Attachment& file : files_) paths.push_back(file.path);
+  for (const Attachment& file : files_)
+    AppendDocument(file.document, NameForModels(file.path, paths), message);
+  absl::Status valid = CheckQuestion("the message", message.content);
+  PlannedTurn turn{.request = NewRequest(), .history = history()};
+  turn.request.sampling = options_.sampling;
+  turn.request.SetText(TextOfQuestion(options_.system, std::move(message)));
+  valid.Update(readers_.ApplyTo(options_, asking->setup, turn.request));
+  if (!valid.ok()) {
+    context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(valid)));
+    return false;
+  }
+  if (!conversation_) {
+    MarkLongQuestion(turn.request.EditText());
+  } else if (Follow(*asking, *conversation_, Naming::kShown, {}, turn) != ExitCode::kOk) {
+    return false;
+  }
+  const AskedTurn asked = AskTurn(*asking, std::move(turn));
+  Show(asked, {.is_stored = true});
+  if (!asked.turns) return false;
+  files_.clear();
+  Advance(DecodeConversation(*asked.turns));
+  return true;
+}
+
+ExitCode Chat::Pick(const MemberOptions& words) {
+  absl::StatusOr<Readers> readers = PickReaders(options_, connection_->setup, words);
+  if (!readers.ok())
+    return context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(readers.status())));
+  readers_ = *std::move(readers);
+  readers_.adds_all &= conversation_.has_value();
+  SetConversation(std::move(conversation_));
+  if (!conversation_ || (!readers_.adds_all && readers_.members.empty())) return ExitCode::kOk;
+  MemberList asked = NextReaders();
+  if (asked.empty()) asked = AudienceOf(roster(), {}).members;
+  const MemberList further = MembersOutside(asked, conversation_->receivers().members);
+  if (further.empty()) return ExitCode::kOk;
+  Say(Concat("With your next message, ", ListWithAnd(roster(), further),
+             " will read this whole conversation. /new begins another one."));
+  return ExitCode::kOk;
+}
+
+void Chat::PickModel(const std::string& words) {
+  if (Connect() == nullptr) return;
+  if (!words.empty()) {
+    Pick({.model = words});
+    return;
+  }
+  Say(Concat("Your next message goes to: ", label_,
+             "\nFor others, add one of these, or several with commas:"));
+  context_.err << Screen::Of(STDERR_FILENO).Indented(Join(ModelWords(roster()), "\n"));
+}
+
+ExitCode Chat::Attach(const std::string& path) {
+  absl::StatusOr<Document> file = ReadUserFile(context_, path, {options_.encoding});
+  if (file.ok() && !file->is_picture() && IsBlank(file->content))
+    file = InvalidArgument(path, " is empty");
+  if (!file.ok()) return context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(file.status())));
+  Say(Concat("Attached ", path, " (", FormatBytes(file->content.size()),
+             ") to your next message."));
+  std::erase_if(files_, [&](const Attachment& earlier) { return earlier.path == path; });
+  files_.push_back({path, *std::move(file)});
+  return ExitCode::kOk;
+}
+
+void Chat::AttachFiles(const std::string& words) {
+  if (words.empty()) {
+    for (const Attachment& file : files_) Say("Attached: " + file.path);
+    return Say("Add the path of a text, a PDF, an Office file or a picture.");
+  }
+  for (const std::string& path : PathsIn(words)) Attach(path);
+}
+
+bool Chat::RequireAnswer() const {
+  const bool has_answer = conversation_ && !conversation_->turns.empty();
+  if (!has_answer) Say("This conversation has no answer yet.");
+  return has_answer;
+}
+
+void Chat::Check(const std::string& members) {
+  Asking* asking = RequireAnswer() ? Connect() : nullptr;
+  if (asking == nullptr) return;
+  const MemberOptions chosen{.model = members};
+  const absl::StatusOr<Readers> checkers = PickReaders(options_, asking->setup, chosen);
+  InquiryRequest request = NewRequest();
+  const absl::Status known =
+      checkers.ok() ? checkers->ApplyTo(options_, asking->setup, request) : checkers.status();
+  if (!known.ok()) {
+    context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(known)));
+    return;
+  }
+  EarlierConversation& checked = conversation_.value();
+  if (PrepareCheck(*asking, checked, Naming::kShown, chosen, request) != ExitCode::kOk) return;
+  const AskedTurn asked = AskTurn(*asking, {std::move(request)});
+  std::optional<EarlierConversation> amended;
+  if (const auto* answered = std::get_if<Answered>(&asked.end)) {
+    amended = AddFindings(*asking, checked, Naming::kShown, *answered);
+  }
+  Show(asked, {.repair = amended ? "ask -c" : ""});
+  if (amended) Advance(std::move(amended));
+}
+
+void Chat::Explain(const std::string& words) {
+  ExplainOptions options;
+  options.id = shown_ ? shown_->Hex() : "";
+  for (const std::string_view word : Split(words, ' ')) {
+    const bool is_id =
+        word.size() >= kDigitsOfId && word.find_first_not_of("0123456789abcdef") == word.npos;
+    if (is_id) {
+      options.id = word;
+    } else if (word == "--details") {
+      options.details = true;
+    } else if (!word.empty() && word != "--answer") {
+      options.answer = word;
+    }
+  }
+  if (options.id.empty()) return Say("There is no answer to explain yet.");
+  if (Connect() == nullptr) return;
+  PutSilentNodesLast(connection_->setup);
+  ExplainRound(context_, options, connection_->setup);
+  context_.out.flush();
+}
+
+void Chat::Revise(const std::string& /*words*/) {
+  if (!RequireAnswer()) return;
+  const std::optional<RoundId> round = conversation_.value().round;
+  if (!round) return Say("Only the council's own, finished answer can be revised.");
+  Asking* asking = Connect();
+  if (asking == nullptr) return;
+  PlannedTurn turn{.request = NewRequest(), .history = history()};
+  ApplyLimits(options_, asking->setup, turn.request);
+  if (PrepareRevision(*asking, round->Hex(), turn) != ExitCode::kOk) return;
+  turn.before = conversation_.value().turns;
+  turn.consented = conversation_.value().check.consented;
+  const AskedTurn asked = AskTurn(*asking, std::move(turn));
+  Show(asked, {.is_revision = true, .is_stored = true});
+  if (asked.turns && asked.turns->answered != conversation_.value().turns.answered) {
+    Advance(DecodeConversation(*asked.turns));
+  }
+}
+
+void Chat::Accept(const std::string& /*words*/) {
+  if (!proposal_) return Say("There is no proposal. /revise can make one.");
+  Asking* asking = Connect();
+  if (asking == nullptr) return;
+  auto accepted = AcceptProposal(*asking, proposal_->Hex(), history());
+  auto* turns = std::get_if<StoredTurns>(&accepted);
+  if (turns == nullptr) return;
+  shown_ = std::exchange(proposal_, std::nullopt);
+  Advance(DecodeConversation(std::move(*turns)));
+}
+
+void Chat::Undo(const std::string& /*words*/) {
+  if (!files_.empty()) {
+    Say(Concat("Removed ", files_.back().path, " from your next message."));
+    return files_.pop_back();
+  }
+  if (!conversation_) return Say("There is nothing to undo.");
+  const std::optional<StoredTurns> earlier =
+      undone_.empty() ? WithoutLastTurn(*conversation_) : std::optional(undone_.back());
+  if (!earlier)
+    return Say("Cannot go back further. 'decentctl chat ID' resumes at any earlier answer.");
+  if (!undone_.empty()) undone_.pop_back();
+  const absl::Status stored =
+      options_.no_history ? absl::OkStatus() : connection_->asking.last.Replace(*earlier);
+  if (!stored.ok() && !absl::IsNotFound(stored)) context_.Warn(MessageOf(stored));
+  SetConversation(earlier->empty() ? std::nullopt : DecodeConversation(*earlier));
+  proposal_.reset();
+  shown_ = conversation_ ? conversation_->round : std::nullopt;
+  if (!conversation_) return Say("Undone. The conversation is empty.");
+  const auto turns = conversation_->WithoutCheck();
+  const auto question = std::ranges::find(turns.rbegin(), turns.rend(), "user", &ChatMessage::role);
+  Say(Concat("Undone. Your last message is now \"",
+             question == turns.rend() ? "" : TitleOf({*question}), "\"."));
+}
+
+void Chat::BeginAnew(const std::string& /*words*/) {
+  Say("This is a new conversation.");
+  AdviseToResume();
+  undone_.clear();
+  shown_.reset();
+  proposal_.reset();
+  readers_.adds_all = false;
+  SetConversation(std::nullopt);
+}
+
+void Chat::AdviseToResume() const {
+  if (!conversation_) return;
+  // A stopped message and an accepted proposal are in no proof.
+  const std::optional<RoundId>& round = conversation_->round;
+  if (!round && (options_.no_history || !connection_->setup.config)) return;
+  context_.err << "To resume \"" << TitleOf(conversation_->messages()) << "\": "
+               << context_.invocation.Advised(round ? "chat " + ShortId(*round) : "chat -c")
+               << "\n";
+}
+
+}  // namespace decentd::chat

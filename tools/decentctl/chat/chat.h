@@ -1,0 +1,104 @@
+// One person's conversation with a council. It only connects the steps of `ask` and `check`, and
+// has no rule of its own for receivers, costs or summaries.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/questions/documents/document.h"
+#include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/connection.h"
+#include "tools/decentctl/asking/print_result.h"
+#include "tools/decentctl/asking/turn.h"
+#include "tools/decentctl/base/user_text.h"
+#include "tools/decentctl/chat/readers.h"
+
+namespace decentd::chat {
+
+struct ChatOptions : OnlineOptions {
+  MemberOptions chosen{};
+  std::string system{};
+  std::vector<std::string> files{};
+  EncodingOption encoding{};
+  Sampling sampling{};
+  CostOptions cost{};
+  std::string timeout = kDefaultTimeout;  // for each message
+  bool wait_for_all = false, no_history = false;
+  bool continues = false;
+  std::optional<std::string> id{};
+};
+
+// Each function reports its own errors, and the chat goes on after them.
+class Chat {
+ public:
+  Chat(const Context& context, ChatOptions options);
+  ~Chat();
+  Chat(const Chat&) = delete;
+  Chat& operator=(const Chat&) = delete;
+
+  // Finds the council, and opens the conversation that the options name. REQUIRES of all other
+  // functions: it has returned kOk.
+  ExitCode Open();
+
+  // Names the members that read the next message.
+  std::string Prompt() const { return label_ + ">"; }
+  const Roster& roster() const;
+  const Context& context() const { return context_; }
+
+  // False if the conversation lacks the message afterwards.
+  bool Send(std::string text);
+
+  // The commands. Their argument is trimmed, and can be empty.
+  void PickModel(const std::string& words);
+  void AttachFiles(const std::string& words);
+  void Check(const std::string& members);
+  void Explain(const std::string& words);
+  void Revise(const std::string& words);
+  void Accept(const std::string& words);
+  void Undo(const std::string& words);
+  void BeginAnew(const std::string& words);
+
+  // Prints the command that resumes the conversation, if there is one.
+  void AdviseToResume() const;
+
+ private:
+  struct Connection;
+  struct Attachment {
+    std::string path;
+    Document document;
+  };
+
+  // Anew for each action, because the roster can change. Null after an error.
+  Asking* Connect();
+  ExitCode Resume(Asking& asking);
+  ExitCode Pick(const MemberOptions& words);
+  ExitCode Attach(const std::string& path);
+  InquiryRequest NewRequest() const;
+  History history() const { return options_.no_history ? History::kWithoutText : History::kStored; }
+  // The members that the gate would ask, or none for all of them.
+  MemberList NextReaders() const;
+  void Show(const AskedTurn& asked, Presentation how);
+  void Advance(std::optional<EarlierConversation> next);
+  void SetConversation(std::optional<EarlierConversation> conversation);
+  bool RequireAnswer() const;
+  void Say(const std::string& text) const;
+  std::optional<std::string> OwnCommandFor(std::string_view words) const;
+
+  const Invocation::OwnCommands own_commands_;
+  Context context_;  // advises the chat's own commands
+  ChatOptions options_;
+  KeyLoader key_;
+  std::unique_ptr<Connection> connection_;
+  Readers readers_;
+  std::string label_;
+  std::optional<EarlierConversation> conversation_;
+  std::deque<StoredTurns> undone_;   // the earlier states of the conversation; the latest is last
+  std::vector<Attachment> files_;    // for the next message
+  std::optional<RoundId> shown_;     // the round of the last summary
+  std::optional<RoundId> proposal_;  // the second pass whose proposal that summary has shown
+};
+
+}  // namespace decentd::chat

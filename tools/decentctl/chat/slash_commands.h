@@ -1,0 +1,20 @@
+// The commands of a chat: their names, their help and their completion.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "node/core/roster.h"
+#include "tools/decentctl/chat/chat.h"
+#include "tools/decentctl/chat/line_editor.h"
+
+namespace decentd::chat {
+
+// Runs a line that begins with a slash. An unknown command gets an error, and is never sent.
+// Returns false if the chat ends.
+bool RunSlashCommand(Chat& chat, std::string_view line);
+
+// Completes commands, models and paths.
+Completions CompleteSlashCommand(const Roster& roster, std::string_view line);
+
+}  // namespace decentd::chat
