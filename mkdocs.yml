@@ -22,6 +22,7 @@ nav:
       - start/TUTORIAL.md
   - Use:
       - use/ASKING.md
+      - use/CHAT.md
       - use/CHECKS.md
       - use/COSTS.md
       - use/PRIVACY.md
