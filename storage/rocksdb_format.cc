@@ -6,6 +6,7 @@
 #include <memory>
 #include <system_error>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -48,6 +49,36 @@ std::string UserEnd(std::string_view end) {
   return end.empty() ? std::string(1, kUserPrefixEnd) : UserKey(end);
 }
 
+absl::StatusOr<std::string> Get(rocksdb::DB& database, const std::string& path,
+                                std::string_view key) {
+  std::string value;
+  const rocksdb::Status status = database.Get(rocksdb::ReadOptions(), UserKey(key), &value);
+  if (status.IsNotFound()) {
+    return absl::NotFoundError(absl::StrCat("no key ", absl::CHexEscape({key.data(), key.size()})));
+  }
+  if (!status.ok()) return ToStatus(status, "read from", path);
+  return value;
+}
+
+absl::Status Scan(rocksdb::DB& database, const std::string& path, std::string_view begin,
+                  std::string_view end, bool reverse,
+                  const std::function<bool(std::string_view, std::string_view)>& visit) {
+  const std::string first = UserKey(begin), last = UserEnd(end);
+  if (first >= last) return absl::OkStatus();
+  rocksdb::ReadOptions range;
+  const rocksdb::Slice lower(first), upper(last);
+  range.iterate_lower_bound = &lower;
+  range.iterate_upper_bound = &upper;
+  const std::unique_ptr<rocksdb::Iterator> it(database.NewIterator(range));
+  for (reverse ? it->SeekToLast() : it->SeekToFirst(); it->Valid();
+       reverse ? it->Prev() : it->Next()) {
+    std::string_view key = it->key().ToStringView();
+    key.remove_prefix(1);
+    if (!visit(key, it->value().ToStringView())) break;
+  }
+  return ToStatus(it->status(), "read from", path);
+}
+
 absl::StatusOr<Found> Inspect(const RocksDbOptions& options, const rocksdb::Options& tuned) {
   const std::string& path = options.path;
   std::error_code error;
@@ -64,7 +95,7 @@ absl::StatusOr<Found> Inspect(const RocksDbOptions& options, const rocksdb::Opti
       if (fs::exists(fs::path(path) / kDirectoryLockName, error) &&
           (absl::EndsWith(name, ".sst") || absl::StartsWith(name, "OPTIONS-"))) {
         return absl::DataLossError(absl::StrCat(
-            "the database ", path, " has lost its file CURRENT: restore a backup, or keep the ",
+            "the database ", path, " has lost its file CURRENT: keep the ",
             "readable data with 'decentctl db repair'; nothing was changed"));
       }
     }
@@ -137,8 +168,7 @@ absl::Status ToStatus(const rocksdb::Status& status, absl::string_view doing,
   if (status.IsCorruption() || (status.IsPathNotFound() && doing == "open")) {
     return absl::DataLossError(absl::StrCat(
         text,
-        ": check the disk and restore the directory from a backup; without a backup, use "
-        "'decentctl db repair', and follow "
+        ": check the disk, keep the readable data with 'decentctl db repair', and follow "
         "docs/operate/OPERATIONS.md, \"Lost database\""));
   }
   return absl::InternalError(text);

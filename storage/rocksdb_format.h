@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/string_view.h"
+#include "rocksdb/db.h"
 #include "rocksdb/options.h"
 #include "storage/rocksdb_store.h"
 
@@ -23,6 +25,13 @@ inline constexpr char kVersionKey[] = "decentd/format_version";
 std::string UserKey(std::string_view key);
 // The exclusive end of a range. Empty: the end of all keys of the caller.
 std::string UserEnd(std::string_view end);
+
+// Store::Get and Store::Scan of the database in `path`.
+absl::StatusOr<std::string> Get(rocksdb::DB& database, const std::string& path,
+                                std::string_view key);
+absl::Status Scan(rocksdb::DB& database, const std::string& path, std::string_view begin,
+                  std::string_view end, bool reverse,
+                  const std::function<bool(std::string_view, std::string_view)>& visit);
 
 enum class Found { kNothing, kNew, kOurs };
 

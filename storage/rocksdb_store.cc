@@ -10,7 +10,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "node/base/process/write_file.h"
 #include "rocksdb/db.h"
@@ -36,8 +35,6 @@ using rocksdb_format::UserKey;
 // Ranges with more keys use RocksDB's range deletion. A range deletion slows all reads until the
 // next compaction, and nodes delete one small range for each round (its journal).
 constexpr int kMaxSingleDeletes = 4096;
-
-absl::string_view AbslView(std::string_view text) { return {text.data(), text.size()}; }
 
 // Disables RocksDB's own recovery after a failed flush or compaction. The store reopens the
 // database.
@@ -260,34 +257,15 @@ absl::Status RocksDbStore::Write(rocksdb::DB& database, rocksdb::WriteBatch& bat
 absl::StatusOr<std::string> RocksDbStore::Get(std::string_view key) const {
   const auto database = Current();
   if (!database.ok()) return database.status();
-  std::string value;
-  const rocksdb::Status status = (*database)->Get(rocksdb::ReadOptions(), UserKey(key), &value);
-  if (status.IsNotFound()) {
-    return absl::NotFoundError(absl::StrCat("no key ", absl::CHexEscape(AbslView(key))));
-  }
-  if (!status.ok()) return ToStatus(status, "read from", path_);
-  return value;
+  return rocksdb_format::Get(**database, path_, key);
 }
 
 absl::Status RocksDbStore::Scan(
     std::string_view begin, std::string_view end, bool reverse,
     const std::function<bool(std::string_view, std::string_view)>& visit) const {
-  const std::string first = UserKey(begin), last = UserEnd(end);
-  if (first >= last) return absl::OkStatus();
   const auto database = Current();
   if (!database.ok()) return database.status();
-  rocksdb::ReadOptions range;
-  const rocksdb::Slice lower(first), upper(last);
-  range.iterate_lower_bound = &lower;
-  range.iterate_upper_bound = &upper;
-  const std::unique_ptr<rocksdb::Iterator> it((*database)->NewIterator(range));
-  for (reverse ? it->SeekToLast() : it->SeekToFirst(); it->Valid();
-       reverse ? it->Prev() : it->Next()) {
-    std::string_view key = it->key().ToStringView();
-    key.remove_prefix(1);
-    if (!visit(key, it->value().ToStringView())) break;
-  }
-  return ToStatus(it->status(), "read from", path_);
+  return rocksdb_format::Scan(**database, path_, begin, end, reverse, visit);
 }
 
 uint64_t RocksDbStore::ApproximateBytes() const {
