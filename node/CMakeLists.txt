@@ -1,6 +1,6 @@
 foreach(room base/text base/json base/process questions/documents core base/log codec proof spending
              proof/history council questions/asking questions/report config llm transport base/http
-             api questions/client daemon/metrics runtime daemon stored base/help)
+             api questions/client daemon/metrics runtime membership daemon stored base/help)
   add_subdirectory(${room})
 endforeach()
 

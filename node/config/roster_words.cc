@@ -37,9 +37,9 @@ std::string PatienceInWords(const Roster& roster) {
                   " can delay each question until its deadlines");
   }
   const RosterParameters& p = roster.parameters();
+  const std::string both_phases = FormatDuration(2 * uint64_t{p.patience_min_ms});
   return Concat("a member that is slow on purpose can delay each question by ",
-                FormatDuration(p.patience_min_ms), ", a silent one by ",
-                FormatDuration(2 * uint64_t{p.patience_min_ms}), " in total",
+                both_phases, ", a silent one by ", both_phases, " in total",
                 p.majority ? "\nmajority: if the other judges disagree, a silent judge can "
                              "cost the soft deadline"
                            : "");
@@ -84,6 +84,24 @@ std::optional<std::string> SharingWarning(const Roster& roster) {
 int WithstoodMembers(const Roster& roster) {
   if (roster.parameters().rule == Rule::kUnsafeMean) return 0;
   return std::min(roster.panel_faulty(Phase::kAnswer), roster.panel_faulty(Phase::kSheet));
+}
+
+std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& next) {
+  const auto only_in = [](const Roster& roster, const Roster& other) {
+    std::vector<std::string> names;
+    for (const RosterNode& node : roster.nodes()) {
+      if (!other.FindKey(node.key)) names.push_back(node.name);
+    }
+    return Join(names, ", ");
+  };
+  const std::string added = only_in(next, present), removed = only_in(present, next);
+  if (added.empty()) return {};
+  if (!removed.empty()) {
+    return {Concat("the switch does not wait for ", added, ", because it ends the access of ", removed,
+                   ". A new member counts as a stopped node until it has joined")};
+  }
+  if (next.f() == present.f()) return {};  // the switch waits for all of them
+  return {Concat("without ", added, ", the council withstands no more faults than it does now")};
 }
 
 std::vector<std::string> RosterWarnings(const Roster& roster) {

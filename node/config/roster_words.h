@@ -11,7 +11,9 @@ namespace decentd {
 
 // One sentence for each weak setting.
 std::vector<std::string> RosterWarnings(const Roster& roster);
-// Those of them that do not depend on the members.
+// One sentence if `next` withstands less than it promises until its new members have joined.
+std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& next);
+// Those of RosterWarnings that do not depend on the members.
 std::vector<std::string> RuleWarnings(const Roster& roster);
 // That for workers who could share a result only with the option `majority`.
 std::optional<std::string> SharingWarning(const Roster& roster);

@@ -63,15 +63,26 @@ std::string RosterStanding::Remedy() const {
          "propose --add CARD`, and sends you the printed command";
 }
 
+std::string RemovalInWords(const RosterProposal& proposal) {
+  return Concat("the council has removed this node in epoch ", proposal.epoch, "; ask a member");
+}
+
 std::string ObstacleOfProposal(const RosterProposal& proposal) {
+  // The members that have left this node behind no longer link with it.
+  if (!proposal.refusal.empty()) return "";
   if (proposal.needs_retire) {
     return "too few members of the present roster are left to approve it. Ask the other operators "
            "first, or the council can split. If they use this code, run 'decentctl roster retire'";
   }
-  if (proposal.missing_members.empty()) return "";
-  return Concat("the switch also needs ", proposal.members_needed,
-                " running members of the new roster that have approved or joined it; missing: ",
-                Join(proposal.missing_members, ", "));
+  if (!proposal.missing_members.empty()) {
+    return Concat("the switch also needs ", proposal.members_needed,
+                  " running members of the new roster that have approved or joined it; missing: ",
+                  Join(proposal.missing_members, ", "));
+  }
+  if (proposal.awaited_members.empty()) return "";
+  return Concat("the switch waits for ", Join(proposal.awaited_members, ", "),
+                ", because a member that has not joined would count as a stopped node. To switch "
+                "anyway, run 'decentctl roster retire'");
 }
 
 }  // namespace decentd

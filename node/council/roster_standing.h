@@ -40,6 +40,9 @@ inline constexpr char kFollowTheCouncil[] =
     "ask another member for the output of 'decentctl roster line'. In this node's folder, pass it "
     "to 'decentctl join LINE', and compare the code with a second member";
 
+// For the questions and the status of a node that the council has left behind with this proposal.
+std::string RemovalInWords(const RosterProposal& proposal);
+
 // A proposal's obstacle besides missing approvals, with its remedy. Empty without an obstacle.
 std::string ObstacleOfProposal(const RosterProposal& proposal);
 

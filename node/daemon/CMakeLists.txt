@@ -10,16 +10,11 @@ decentd_library(daemon
     draft_relay.cc
     fetched_proofs.cc
     file_limit.cc
-    handover.cc
     history_keeper.cc
     logging.cc
     members_record.cc
-    notice.cc
-    notice_board.cc
-    notice_exchange.cc
     operator_actions.cc
     reload.cc
-    roster_changes.cc
     round_cache.cc
     round_recovery.cc
     round_search.cc
@@ -33,7 +28,7 @@ decentd_library(daemon
     signals.cc
     thread_limit.cc
     twin.cc
-  DEPS api config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
+  DEPS api config daemon_models llm log membership metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
 target_link_libraries(daemon PRIVATE PkgConfig::utf8proc)
 # GCC 12 has a false warning where DraftRelay::Reads compares a string that was moved.
 target_compile_options(daemon PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

@@ -283,7 +283,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   absl::StatusOr<std::unique_ptr<Seats>> opened = Seats::Open(environment, *roster);
   if (!opened.ok()) return opened.status();
   Seats& seats = **opened;
-  RosterChanges changes(environment, seats, *roster);
+  RosterChanges changes({**identity, config.roster, *timed_store, notices, seats, *logger}, *roster);
   const std::jthread keeper_thread = keeper.Start(seats);
   std::jthread archives_thread = archives.Start(std::bind_front(&Seats::SendArchiveNotice, &seats));
 

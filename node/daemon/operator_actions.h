@@ -5,8 +5,8 @@
 
 #include "node/council/operator_actions.h"
 #include "node/daemon/reload.h"
-#include "node/daemon/roster_changes.h"
 #include "node/daemon/seats.h"
+#include "node/membership/roster_changes.h"
 #include "storage/rocksdb_store.h"
 
 namespace decentd {

@@ -73,6 +73,8 @@ Receivers::Options ReceiversOf(const SeatEnvironment& environment, const Roster&
           {changed.answer, changed.judge}};
 }
 
+}  // namespace
+
 Driver::Log LogOf(const SeatEnvironment& environment) {
   return [logger = environment.logger](Driver::Severity severity, const LogFields& fields,
                                        const std::string& text) {
@@ -80,8 +82,6 @@ Driver::Log LogOf(const SeatEnvironment& environment) {
         fields, text);
   };
 }
-
-}  // namespace
 
 Retention RetentionOf(const NodeConfig& config, const Roster& roster) {
   Retention retention;
@@ -92,19 +92,16 @@ Retention RetentionOf(const NodeConfig& config, const Roster& roster) {
   return retention;
 }
 
-void AddCounts(const NodeStatus& other, NodeStatus& whole) {
-  whole.rounds_open += other.rounds_open;
-  whole.rounds_stored += other.rounds_stored;
-  whole.signatures_verified += other.signatures_verified;
-  whole.synced_writes += other.synced_writes;
-  whole.bytes_written += other.bytes_written;
-  whole.evidence += other.evidence;
-  whole.mailbox_inputs += other.mailbox_inputs;
-  whole.responding = whole.responding && other.responding;
-  if (whole.voting && !other.voting) {
-    whole.voting = false;
-    whole.not_voting_because = other.not_voting_because;
-  }
+Replica::Options ReplicaOptionsOf(const SeatEnvironment& environment, const Roster& roster,
+                                  NodeIndex self) {
+  Replica::Options options;
+  options.self = self;
+  options.boot = environment.boot;
+  options.max_own_rounds = environment.max_open_rounds;
+  options.retention = RetentionOf(environment.config, roster);
+  options.receivers = ReceiversOf(environment, roster, self);
+  options.spending = environment.spending;
+  return options;
 }
 
 Seat::Seat(const SeatEnvironment& environment, const SeatRecord& record, NodeIndex self)
@@ -114,8 +111,7 @@ Seat::Seat(const SeatEnvironment& environment, const SeatRecord& record, NodeInd
       verifier_(roster_, RememberingEd25519Scheme()),
       drafts_(environment.drafts),
       relay_(std::make_shared<DraftRelay>(drafts_)),
-      driver_(verifier_, store_, environment.models, environment.version, LogOf(environment)),
-      twin_(environment, record, self, LogOf(environment)) {}
+      driver_(verifier_, store_, environment.models, environment.version, LogOf(environment)) {}
 
 Seat::~Seat() { Stop(); }
 
@@ -146,20 +142,13 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   });
   seat->driver_.ObserveHalt(std::move(on_halt));
 
-  Replica::Options options;
-  options.self = *self;
-  options.boot = environment.boot;
+  Replica::Options options = ReplicaOptionsOf(environment, roster, *self);
   options.removed = removed;
-  options.max_own_rounds = environment.max_open_rounds;
-  options.retention = RetentionOf(config, roster);
-  options.receivers = ReceiversOf(environment, roster, *self);
-  options.spending = environment.spending;
   Output first;
   absl::StatusOr<std::unique_ptr<Replica>> replica =
       Replica::Recover(roster, options, environment.identity, seat->verifier_, seat->store_,
                        Driver::Clock(), &first);
   if (!replica.ok()) return replica.status();
-  if (absl::Status twin = seat->twin_.Start(environment, options); !twin.ok()) return twin;
 
   LinkOptions link_options;
   link_options.self = *self;
@@ -223,21 +212,6 @@ void Seat::StartRelay() {
   });
 }
 
-NodeStatus Seat::Status() {
-  NodeStatus status = driver_.Status();
-  const NodeStatus local = twin_.driver().Status();
-  status.rosters.front().rounds_open += local.rounds_open;
-  status.awaited_open += local.awaited_open;
-  status.awaited_ended += local.awaited_ended;
-  status.awaited_phases_ms = std::max(status.awaited_phases_ms, local.awaited_phases_ms);
-  if (status.oldest_open_unix_ms == 0) {
-    status.oldest_open_unix_ms = local.oldest_open_unix_ms;
-    status.waiting_for = local.waiting_for;
-  }
-  AddCounts(local, status);
-  return status;
-}
-
 std::vector<PeerInfo> Seat::Peers() {
   const auto now = driver_.snapshot();
   std::vector<PeerInfo> infos;
@@ -276,13 +250,11 @@ void Seat::Stop() {
   drafts_->RequestWith(this, nullptr);
   relay_->SendWith(nullptr);
   driver_.Stop();
-  twin_.driver().Stop();
   if (links_) links_->Close();
 }
 
 void Seat::End(const std::string& reason) {
   driver_.End(reason);
-  twin_.driver().End(reason);
   links_->Close();
 }
 

@@ -23,8 +23,7 @@
 #include "node/daemon/daemon.h"
 #include "node/daemon/draft_relay.h"
 #include "node/daemon/history_keeper.h"
-#include "node/daemon/notice_board.h"
-#include "node/daemon/twin.h"
+#include "node/membership/notice_board.h"
 #include "node/base/live_setting.h"
 #include "node/llm/models.h"
 #include "node/daemon/metrics/metrics.h"
@@ -59,9 +58,10 @@ struct SeatEnvironment {
 };
 
 Retention RetentionOf(const NodeConfig& config, const Roster& roster);
-
-// Adds the counts and the problems of a further replica of this node.
-void AddCounts(const NodeStatus& other, NodeStatus& whole);
+// For a seat and for its twin.
+Replica::Options ReplicaOptionsOf(const SeatEnvironment& environment, const Roster& roster,
+                                  NodeIndex self);
+Driver::Log LogOf(const SeatEnvironment& environment);
 
 // Thread-safe.
 class Seat {
@@ -78,8 +78,6 @@ class Seat {
   const Roster& roster() const { return roster_; }
   const Verifier& verifier() const { return verifier_; }
   Driver& council() { return driver_; }
-  Twin& twin() { return twin_; }
-  NodeStatus Status();  // includes the twin's rounds
   std::vector<PeerInfo> Peers();
   // The time that the peers' clocks have reached, see clock_offset.h.
   std::optional<int64_t> TimeOfPeers();
@@ -104,7 +102,6 @@ class Seat {
   const std::shared_ptr<DraftBoard> drafts_;
   const std::shared_ptr<DraftRelay> relay_;
   Driver driver_;
-  Twin twin_;
   std::unique_ptr<LinkReceiver> receiver_;  // of wrap_receiver, or null
   std::unique_ptr<GrpcLinks> links_;
   std::atomic<bool> has_links_ = false;  // links_ is set, for the threads of the links

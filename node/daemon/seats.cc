@@ -6,8 +6,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/config/earlier_rosters.h"
-#include "node/config/roster_plan.h"
-#include "node/daemon/handover.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/used_roster.h"
@@ -62,16 +60,6 @@ SeatRecord InState(SeatRecord record, SeatRecord::State state) {
   return record;
 }
 
-// No value unless the node has switched to a later roster before this start. The roster file shows
-// a switch, and so does the state `closing` if the file is read-only.
-std::optional<NodeSet> RemovedAtStart(const SeatRecord& record, const Roster& configured,
-                                      const std::vector<SeatRecord>& stored) {
-  if (configured.epoch() > record.roster.epoch()) return RemovedMembers(record.roster, configured);
-  if (record.state != SeatRecord::State::kClosing) return std::nullopt;
-  const auto newest = std::find_if(stored.rbegin(), stored.rend(), std::mem_fn(&SeatRecord::live));
-  return RemovedMembers(record.roster, newest->roster);
-}
-
 }  // namespace
 
 Seats::Shelf::Shelf(Store& whole, const std::string& keyspace, Roster of_rounds, Driver* running)
@@ -87,14 +75,19 @@ Seats::Shelf::Shelf(Store& whole, const std::string& keyspace, Roster of_rounds,
   if (kept) store.Scan(keys::kByTime, PrefixEnd(keys::kByTime), false, count).IgnoreError();
 }
 
+std::optional<NodeIndex> Seats::SelfIn(const SeatEnvironment& environment, const Roster& roster) {
+  const std::optional<NodeIndex> by_key = roster.FindKey(environment.identity.public_key());
+  return by_key ? by_key : roster.FindName(environment.config.name);
+}
+
 Seats::Adopted::Adopted(const SeatEnvironment& environment, SeatRecord of_table,
-                        std::shared_ptr<Seat> taken)
-    : record(std::move(of_table)), seat(std::move(taken)) {
+                        std::shared_ptr<Seat> taken, std::shared_ptr<Twin> running)
+    : record(std::move(of_table)), seat(std::move(taken)), twin(std::move(running)) {
   shelves.emplace_back(environment.store, record.keyspace, record.roster,
                        seat ? &seat->council() : nullptr);
-  if (const auto self = record.roster.FindKey(environment.identity.public_key())) {
+  if (const auto self = SelfIn(environment, record.roster)) {
     shelves.emplace_back(environment.store, seat_table::TwinKeyspaceOf(record.keyspace),
-                         record.roster.Twin(*self), seat ? &seat->twin().driver() : nullptr);
+                         record.roster.Twin(*self), twin ? &twin->driver() : nullptr);
   }
 }
 
@@ -125,7 +118,7 @@ absl::StatusOr<std::unique_ptr<Seats>> Seats::Open(const SeatEnvironment& enviro
       if (absl::Status status = seats->Save(record); !status.ok()) return status;
     }
     absl::StatusOr<AdoptedPtr> taken =
-        seats->TakeStored(record, RemovedAtStart(record, configured, *stored));
+        seats->TakeStored(record, RemovedAtStart(*stored, record, configured));
     if (!taken.ok()) return taken.status();
     seats->Add(*std::move(taken));
   }
@@ -166,28 +159,14 @@ absl::Status Seats::CheckAdoptable(const Roster& roster) const {
                      "To remove the node from the council, stop it when the other nodes have "
                      "retired its roster"));
   }
-  const std::vector<AdoptedPtr> served_now = served();
-  for (const AdoptedPtr& one : served_now) {
-    if (one->record.roster.epoch() >= roster.epoch()) {
-      return absl::FailedPreconditionError(
-          absl::StrCat(Named(roster), " is not newer than ", Named(one->record.roster),
-                       ", which this node serves; raise its epoch ('decentctl roster add' and "
-                       "'remove' do this)"));
-    }
-    if (absl::Status kept = CheckKeepsVersion(one->record.roster, roster); !kept.ok()) return kept;
-  }
-  if (served_now.size() >= 2) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "this node already serves two rosters, ", Named(served_now[0]->record.roster), " and ",
-        Named(served_now[1]->record.roster),
-        "; retire the older one first (decentctl roster retire --now)"));
-  }
-  return absl::OkStatus();
+  return CheckRoomFor(Records(), roster);
 }
 
 absl::StatusOr<Seats::AdoptedPtr> Seats::TakeStored(const SeatRecord& record,
                                                     const std::optional<NodeSet>& removed) {
-  if (!record.live()) return std::make_shared<Adopted>(environment_, record, nullptr);
+  absl::StatusOr<std::shared_ptr<Twin>> twin = Twin::StartIfNeeded(environment_, record);
+  if (!twin.ok()) return twin.status();
+  if (!record.live()) return std::make_shared<Adopted>(environment_, record, nullptr, *twin);
   auto found_by = std::make_shared<std::atomic<const Seat*>>(nullptr);
   absl::StatusOr<std::unique_ptr<Seat>> seat =
       Seat::Take(environment_, record, [this, found_by](const std::string& reason) {
@@ -196,7 +175,7 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::TakeStored(const SeatRecord& record,
   if (!seat.ok()) return seat.status();
   std::shared_ptr<Seat> taken = *std::move(seat);
   *found_by = taken.get();
-  return std::make_shared<Adopted>(environment_, record, std::move(taken));
+  return std::make_shared<Adopted>(environment_, record, std::move(taken), *twin);
 }
 
 absl::StatusOr<Seats::AdoptedPtr> Seats::TakeNew(const Roster& roster,
@@ -254,8 +233,11 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::SetState(const AdoptedPtr& of, SeatReco
 
 Seats::AdoptedPtr Seats::Replace(const AdoptedPtr& of, SeatRecord record) {
   const bool live = record.live();
-  auto changed = std::make_shared<Adopted>(environment_, std::move(record),
-                                           live ? of->seat : std::shared_ptr<Seat>());
+  return Exchange(of, std::make_shared<Adopted>(environment_, std::move(record),
+                                                live ? of->seat : nullptr, of->twin));
+}
+
+Seats::AdoptedPtr Seats::Exchange(const AdoptedPtr& of, AdoptedPtr changed) {
   std::lock_guard lock(mutex_);
   std::ranges::replace(adopted_, of, changed);
   return changed;
@@ -263,12 +245,8 @@ Seats::AdoptedPtr Seats::Replace(const AdoptedPtr& of, SeatRecord record) {
 
 absl::StatusOr<RosterStatus> Seats::Adopt(const Roster& roster) {
   std::lock_guard changing(changing_);
-  for (const AdoptedPtr& one : all()) {
+  for (const AdoptedPtr& one : served()) {
     if (one->record.roster.cluster_id() != roster.cluster_id()) continue;
-    if (!one->record.live()) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          Named(roster), " has been retired on this node; to use it again, raise its epoch"));
-    }
     SeatRecord record = one->record;
     record.roster = roster;
     if (absl::Status status = Save(record); !status.ok()) return status;
@@ -348,11 +326,29 @@ absl::Status Seats::AbandonNewest() {
 
 std::vector<Seats::Served> Seats::Serving() const {
   std::vector<Served> serving;
-  for (const AdoptedPtr& one : served()) {
-    serving.push_back(
-        {one->record.roster, one->seat, one->record.state == SeatRecord::State::kClosing});
-  }
+  for (const AdoptedPtr& one : served()) serving.push_back({one->record.roster, one->seat});
   return serving;
+}
+
+std::vector<SeatRecord> Seats::Records() const {
+  std::vector<SeatRecord> records;
+  for (const AdoptedPtr& one : all()) records.push_back(one->record);
+  return records;
+}
+
+std::vector<ServedRoster> Seats::View() const {
+  std::vector<ServedRoster> view;
+  for (const AdoptedPtr& one : served()) {
+    view.push_back({one->record.roster, one->record.state == SeatRecord::State::kClosing,
+                    one->seat->council().Status()});
+  }
+  return view;
+}
+
+void Seats::SendNotice(const Roster& roster, NodeIndex peer, const std::string& bytes) {
+  for (const AdoptedPtr& one : served()) {
+    if (one->record.roster.cluster_id() == roster.cluster_id()) one->seat->SendNotice(peer, bytes);
+  }
 }
 
 // The database decides which rosters the node serves, so a read-only file does not stop a change.
@@ -389,11 +385,10 @@ OwnNodes Seats::own_nodes() const {
 
 Seats::AdoptedPtr Seats::Present() const {
   const std::vector<AdoptedPtr> served_now = served();
-  for (const AdoptedPtr& one : served_now) {
-    if (one->record.roster.epoch() < switched_epoch_) continue;
-    if (one->record.state == SeatRecord::State::kActive) return one;
-  }
-  return served_now.back();
+  const auto present = std::ranges::find_if(served_now, [this](const AdoptedPtr& one) {
+    return MayBePresent(one->record, switched_epoch_);
+  });
+  return present != served_now.end() ? *present : served_now.back();
 }
 
 Roster Seats::present() const { return Present()->record.roster; }

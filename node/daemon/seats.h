@@ -20,15 +20,14 @@
 #include "node/council/peer_info.h"
 #include "node/api/ask/query_check.h"
 #include "node/daemon/seat.h"
+#include "node/daemon/twin.h"
+#include "node/membership/seating.h"
 #include "node/runtime/board.h"
 
 namespace decentd {
 
-// "roster 5a0cde73b900 (epoch 2)".
-std::string Named(const Roster& roster);
-
 // Thread-safe.
-class Seats final : public Council {
+class Seats final : public Council, public Seating {
  public:
   // Starts the seats in the store. If `configured` is a different roster, adopts it and closes the
   // previous one. FAILED_PRECONDITION, with the next step, if it is not newer or does not contain
@@ -37,31 +36,18 @@ class Seats final : public Council {
                                                      const Roster& configured);
   ~Seats() override;
 
-  // Serves the roster permanently, in addition to the present one. For an adopted roster, only
-  // updates its addresses. FAILED_PRECONDITION if the roster cannot be adopted.
-  absl::StatusOr<RosterStatus> Adopt(const Roster& roster);
-  // Replaces the roster file, and stops accepting questions for the oldest served roster. With `now`,
-  // abandons its open rounds immediately. Else it ends when no node can have an open round for it.
-  // FAILED_PRECONDITION if no newer roster is served, or if too few nodes serve the newer one and
-  // `anyway` is false.
-  absl::StatusOr<RosterStatus> Retire(bool now, bool anyway);
-  // Makes the newer of two rosters the present one, and puts it into the roster file. The older one
-  // still accepts questions.
-  void Switch();
-  // Retires the newer of two rosters, and abandons its open rounds.
-  absl::Status AbandonNewest();
-  // Submit returns this error, until it is OK again.
-  void RejectQuestions(absl::Status error);
   // Ends closing rosters and deletes old rounds. Call it every few seconds.
   void Maintain();
   // Deletes the rounds that exceed the retention, and waits for the disk. Returns the number of
-  // those that stay, because their queries have not expired. UNAVAILABLE without the peers' time.
+  // those that stay, because their queries have not expired. Without the peers' time, it deletes only
+  // local rounds, and returns UNAVAILABLE.
   absl::StatusOr<uint64_t> ApplyRetention();
   // Stops all seats until the next start. Idempotent.
   void Stop();
 
   // Stores the rounds that the node lacks, within its retention. An unknown roster is added as a
-  // retired one. REQUIRES: the caller trusts the roster, and the proofs are of its council.
+  // retired one. REQUIRES: the caller trusts the roster, and the proofs are either all of its
+  // council, or all local rounds of SelfIn.
   absl::Status Import(const Roster& roster, std::vector<CheckedBundle> proofs);
   // As ArchiveExchange::Send. A removed member receives none, also while its roster is closing.
   bool SendArchiveNotice(const PublicKey& member, const std::string& notice) const;
@@ -69,12 +55,11 @@ class Seats final : public Council {
   struct Served {
     Roster roster;  // with its newest addresses
     std::shared_ptr<Seat> seat;
-    bool closing = false;
   };
   std::vector<Served> Serving() const;  // oldest first
 
-  // The oldest active roster, or the one of Switch. New questions use it by default.
-  Roster present() const;
+  // This node's place in a roster: that of its key, or of its name before it got a new key.
+  std::optional<NodeIndex> SelfIn(const Roster& roster) const { return SelfIn(environment_, roster); }
   const Signer& identity() const { return environment_.identity; }
   OwnNodes own_nodes() const;
   // Also applies OwnNodes::Check.
@@ -82,6 +67,19 @@ class Seats final : public Council {
   std::vector<PeerInfo> Peers() const;
   // The difference between the peers' clocks and this node's clock, see clock_offset.h.
   std::optional<double> ClockOffsetMs() const;
+
+  // Seating
+  Now Clock() const override { return Driver::Clock(); }
+  std::vector<SeatRecord> Records() const override;
+  std::vector<ServedRoster> View() const override;
+  Roster present() const override;
+  RosterStanding Standing() override { return RosterStandingOf(Status(), Peers()); }
+  absl::StatusOr<RosterStatus> Adopt(const Roster& roster) override;
+  void Switch() override;
+  absl::StatusOr<RosterStatus> Retire(bool now, bool anyway) override;
+  absl::Status AbandonNewest() override;
+  void RejectQuestions(absl::Status error) override;
+  void SendNotice(const Roster& roster, NodeIndex peer, const std::string& bytes) override;
 
   // Council
   void Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) override;
@@ -108,14 +106,18 @@ class Seats final : public Council {
     Driver* const driver;                   // null if retired
     const std::unique_ptr<Board> kept;      // the events of a retired roster's rounds, else null
     std::atomic<uint64_t> kept_rounds = 0;  // of a retired roster
+    int64_t next_retain_ms = 0;             // the same; monotonic, guarded by changing_
   };
   // An adopted roster. Immutable, so a change of its state creates a new object. A reference keeps
   // the seat in memory, but the seat can stop.
   struct Adopted {
-    Adopted(const SeatEnvironment& environment, SeatRecord of_table, std::shared_ptr<Seat> taken);
+    Adopted(const SeatEnvironment& environment, SeatRecord of_table, std::shared_ptr<Seat> taken,
+            std::shared_ptr<Twin> running);
     Shelf& council() { return shelves.front(); }
+    NodeStatus Status() const;  // includes the twin's rounds. REQUIRES: it has a seat.
     const SeatRecord record;
     const std::shared_ptr<Seat> seat;  // null if retired
+    const std::shared_ptr<Twin> twin;  // outlives the seat until its open rounds have ended
     std::list<Shelf> shelves;          // the council's, and the twin's if the roster has this node
   };
   using AdoptedPtr = std::shared_ptr<Adopted>;
@@ -123,6 +125,7 @@ class Seats final : public Council {
 
   explicit Seats(const SeatEnvironment& environment) : environment_(environment) {}
 
+  static std::optional<NodeIndex> SelfIn(const SeatEnvironment& environment, const Roster& roster);
   absl::Status OpenConfigured(const Roster& configured);
   absl::Status CheckAdoptable(const Roster& roster) const;
   // Closes the rosters `replaced` in the same write.
@@ -136,11 +139,14 @@ class Seats final : public Council {
   absl::StatusOr<AdoptedPtr> SetState(const AdoptedPtr& of, SeatRecord::State state);
   // Changes the state in memory. Removes the seat if the roster is retired.
   AdoptedPtr Replace(const AdoptedPtr& of, SeatRecord record);
+  AdoptedPtr Exchange(const AdoptedPtr& of, AdoptedPtr changed);
   absl::Status End(const AdoptedPtr& closing, const std::string& reason);
   void AdvanceFile(const Roster& old, const Roster& next) const;
   absl::Status ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle> proofs,
                           std::unique_lock<std::mutex> changing);
-  void RetainKept(Shelf& kept, int64_t now_unix_ms);
+  void EndIdleTwin(const AdoptedPtr& retired);
+  Now TimeFor(const Shelf& shelf) const;  // REQUIRES: changing_ is held
+  void RetainKept(Shelf& kept, Now now);
   void OnHalt(const Seat* found_by, const std::string& reason);
   void SpreadHalts();
 
@@ -161,7 +167,6 @@ class Seats final : public Council {
   absl::Status rejection_;
   std::atomic<uint32_t> switched_epoch_ = 0;
   int64_t confirmed_unix_ms_ = 0;  // as in Now
-  int64_t next_retain_ms_ = 0;     // monotonic
 };
 
 }  // namespace decentd

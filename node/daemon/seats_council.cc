@@ -41,10 +41,11 @@ bool IsSignedFor(const Verifier& verifier, const Envelope& query) {
 }
 
 // A verifier rejects the queries of the other one before it checks their signatures.
-absl::StatusOr<Verified<Query>> CheckFor(Seat& seat, const Envelope& envelope) {
+absl::StatusOr<Verified<Query>> CheckFor(const Seat& seat, const Twin& twin,
+                                         const Envelope& envelope) {
   absl::StatusOr<Verified<Query>> query = CheckWith(seat.verifier())(envelope);
   if (!absl::IsInvalidArgument(query.status())) return query;
-  return CheckWith(seat.twin().verifier())(envelope);
+  return CheckWith(twin.verifier())(envelope);
 }
 
 // After its start, a node holds questions until its links are up. With a later roster at its peers,
@@ -58,6 +59,22 @@ void AddClaimsOfPeers(const std::vector<PeerInfo>& peers, NodeStatus& status) {
   }
   if (status.no_quorum.empty()) return;
   absl::StrAppend(&status.no_quorum, "; ", standing.InWords(), "; see 'decentctl status'");
+}
+
+// Adds the counts and the problems of a further replica of this node.
+void AddCounts(const NodeStatus& other, NodeStatus& whole) {
+  whole.rounds_open += other.rounds_open;
+  whole.rounds_stored += other.rounds_stored;
+  whole.signatures_verified += other.signatures_verified;
+  whole.synced_writes += other.synced_writes;
+  whole.bytes_written += other.bytes_written;
+  whole.evidence += other.evidence;
+  whole.mailbox_inputs += other.mailbox_inputs;
+  whole.responding = whole.responding && other.responding;
+  if (whole.voting && !other.voting) {
+    whole.voting = false;
+    whole.not_voting_because = other.not_voting_because;
+  }
 }
 
 // Selects one of the results of several rosters: the first success, else the first error that is
@@ -85,7 +102,7 @@ absl::StatusOr<Verified<Query>> Seats::Check(const Envelope& envelope) const {
     const AdoptedPtr& one = adopted[i];
     const Roster& roster = one->record.roster;
     if (one->seat && one->record.state == SeatRecord::State::kActive) {
-      absl::StatusOr<Verified<Query>> query = CheckFor(*one->seat, envelope);
+      absl::StatusOr<Verified<Query>> query = CheckFor(*one->seat, *one->twin, envelope);
       if (query.ok()) {
         const absl::Status permitted = own_nodes().Check(roster, **query);
         return permitted.ok() ? query : permitted;
@@ -144,11 +161,11 @@ void Seats::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Roun
     Seat& seat = *one->seat;
     // The right verifier has the signature in its cache.
     if (one->record.state == SeatRecord::State::kActive &&
-        IsSignedFor(local ? seat.twin().verifier() : seat.verifier(), *query.envelope())) {
+        IsSignedFor(local ? one->twin->verifier() : seat.verifier(), *query.envelope())) {
       // A client can send the query of a known round again, to follow that round.
       const absl::Status recent = CheckRosterVersion(one->record.roster.parameters().version);
       if (!recent.ok() && !GetRound(RoundId{query.body_digest()}).ok()) return done(recent);
-      Driver& driver = local ? seat.twin().driver() : seat.council();
+      Driver& driver = local ? one->twin->driver() : seat.council();
       return driver.Submit(std::move(query), std::move(done));
     }
   }
@@ -158,13 +175,14 @@ void Seats::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Roun
 
 void Seats::Cancel(const Digest& cluster_id, const RoundId& round, const std::string& signature,
                    const std::function<void(absl::StatusOr<RoundId>)>& done) {
-  for (const AdoptedPtr& one : served()) {
+  for (const AdoptedPtr& one : all()) {
     if (one->record.roster.cluster_id() != cluster_id) continue;
-    Driver& twin = one->seat->twin().driver();
-    Driver& driver = twin.GetRound(round).ok() ? twin : one->seat->council();
-    return driver.Cancel(cluster_id, round, signature, done);
+    if (one->twin && one->twin->driver().GetRound(round).ok()) {
+      return one->twin->driver().Cancel(cluster_id, round, signature, done);
+    }
+    if (one->seat) return one->seat->council().Cancel(cluster_id, round, signature, done);
   }
-  done(round);  // a retired roster has no open round
+  done(round);  // a retired roster has no other open round
 }
 
 absl::StatusOr<std::unique_ptr<Subscription>> Seats::Watch(
@@ -218,6 +236,18 @@ absl::StatusOr<std::string> Seats::GetBundle(const RoundId& round) {
   return std::move(found).Best();
 }
 
+NodeStatus Seats::Adopted::Status() const {
+  NodeStatus status = seat->council().Status();
+  const NodeStatus local = twin->driver().Status();
+  status.rosters.front().rounds_open += local.rounds_open;
+  if (status.oldest_open_unix_ms == 0) {
+    status.oldest_open_unix_ms = local.oldest_open_unix_ms;
+    status.waiting_for = local.waiting_for;
+  }
+  AddCounts(local, status);
+  return status;
+}
+
 RosterStatus Seats::StatusOf(const Adopted& adopted, const NodeStatus* seat) const {
   RosterStatus status;
   if (seat != nullptr) status = seat->rosters.front();
@@ -231,21 +261,22 @@ RosterStatus Seats::StatusOf(const Adopted& adopted, const NodeStatus* seat) con
 
 RosterStatus Seats::StatusNow(const Adopted& adopted) const {
   if (!adopted.seat) return StatusOf(adopted, nullptr);
-  const NodeStatus seat = adopted.seat->Status();
+  const NodeStatus seat = adopted.Status();
   return StatusOf(adopted, &seat);
 }
 
 NodeStatus Seats::Status() {
   const AdoptedPtr present = Present();
-  NodeStatus whole = present->seat->Status();
+  NodeStatus whole = present->Status();
   std::vector<RosterStatus> rosters;
   for (const AdoptedPtr& one : all()) {
     for (const Shelf& shelf : one->shelves) whole.rounds_stored += shelf.kept_rounds;
+    if (one->twin && !one->seat) AddCounts(one->twin->driver().Status(), whole);
     if (!one->seat || one == present) {
       rosters.push_back(StatusOf(*one, one == present ? &whole : nullptr));
       continue;
     }
-    const NodeStatus other = one->seat->Status();
+    const NodeStatus other = one->Status();
     rosters.push_back(StatusOf(*one, &other));
     AddCounts(other, whole);
   }

@@ -44,20 +44,23 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::FindOrAddRetired(const Roster& roster) 
   const SeatRecord record{roster, seat_table::KeyspaceOf(all().size()), SeatRecord::State::kRetired,
                           Driver::Clock().unix_ms};
   if (absl::Status status = Save(record); !status.ok()) return status;
-  auto added = std::make_shared<Adopted>(environment_, record, nullptr);
+  auto added = std::make_shared<Adopted>(environment_, record, nullptr, nullptr);
   Add(added);
   return added;
 }
 
 absl::Status Seats::Import(const Roster& roster, std::vector<CheckedBundle> proofs) {
+  const bool local = !proofs.empty() && proofs.front().query.local;
   for (const CheckedBundle& proof : proofs) {
     Require(proof.roster.cluster_id() == roster.cluster_id(), "a proof of another roster");
-    Require(!proof.query.local, "a local proof among the council's");
+    Require(proof.roster.only_voter() == (local ? SelfIn(roster) : std::nullopt),
+            "a proof of another shelf");
   }
   std::unique_lock changing(changing_);
   const absl::StatusOr<AdoptedPtr> found = FindOrAddRetired(roster);
   if (!found.ok()) return found.status();
-  return ImportInto(ShelfPtr(*found, &(*found)->council()), std::move(proofs), std::move(changing));
+  Shelf& shelf = local ? (*found)->shelves.back() : (*found)->council();
+  return ImportInto(ShelfPtr(*found, &shelf), std::move(proofs), std::move(changing));
 }
 
 absl::Status Seats::ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle> proofs,
@@ -69,14 +72,16 @@ absl::Status Seats::ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle>
 
   absl::StatusOr<Archive> archive = Archive::Open(shelf->store);
   if (!archive.ok()) return archive.status();
-  Now now = Driver::Clock();
-  now.confirmed_unix_ms = confirmed_unix_ms_;
+  const Now now = TimeFor(*shelf);
   WriteBatch writes;
   for (const CheckedBundle& proof : proofs) {
     if (!archive->Lacks(proof.round)) continue;
     StoreMissedRound(proof, now.unix_ms, *archive, writes);
     if (archive->IsNewest(proof.round))
       writes.Put(std::string(keys::kLastRound), proof.round.Hex());
+  }
+  if (const auto voter = shelf->roster.only_voter(); voter && !proofs.empty()) {
+    writes.Put(std::string(keys::kVoter), keys::BigEndian(voter->value));
   }
   archive->Retain(RetentionOf(environment_.config, shelf->roster), now.ForDeletions(), &writes);
   absl::Status status = shelf->store.WriteSynced(writes);
@@ -91,27 +96,28 @@ absl::StatusOr<uint64_t> Seats::ApplyRetention() {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
   Maintain();
-  Now now = Driver::Clock();
-  {
-    const std::lock_guard changing(changing_);
-    now.confirmed_unix_ms = confirmed_unix_ms_;
-  }
-  if (now.confirmed_unix_ms == 0) {
-    return absl::UnavailableError(
-        "too few peers have confirmed the time; repeat the command when they are connected");
-  }
+  bool lacks_time = false;
   uint64_t unexpired = 0;
   for (const ShelfPtr& one : shelves()) {
     const Roster& roster = one->roster;
+    std::unique_lock changing(changing_);
+    const Now now = TimeFor(*one);
+    if (now.confirmed_unix_ms == 0) {
+      lacks_time = true;
+      continue;
+    }
     // Each import ends with the retention.
-    const absl::Status status = ImportInto(one, {}, std::unique_lock(changing_));
+    const absl::Status status = ImportInto(one, {}, std::move(changing));
     if (!status.ok()) return status;
     const absl::StatusOr<Archive> archive = Archive::Open(one->store);
     if (!archive.ok()) return archive.status();
     unexpired +=
         archive->UnexpiredExcess(RetentionOf(environment_.config, roster), now.ForDeletions());
   }
-  return unexpired;
+  if (!lacks_time) return unexpired;
+  return absl::UnavailableError(
+      "too few peers have confirmed the time, which all but local rounds need; repeat the command "
+      "when they are connected");
 }
 
 }  // namespace decentd

@@ -14,12 +14,7 @@ constexpr int64_t kRetainEveryMs = 60 * 60 * 1000;
 
 }  // namespace
 
-std::string Named(const Roster& roster) {
-  return "roster " + roster.cluster_id().Hex().substr(0, 12) + " (epoch " +
-         std::to_string(roster.epoch()) + ")";
-}
-
-// Abandons the open rounds durably before the roster is retired. After a crash or a full disk
+// Abandons the council's open rounds durably before the roster is retired. After a crash or a full disk
 // between the two steps, the roster is still closing.
 absl::Status Seats::End(const AdoptedPtr& closing, const std::string& reason) {
   if (absl::Status status = Save(closing->record); !status.ok()) return status;
@@ -31,40 +26,53 @@ absl::Status Seats::End(const AdoptedPtr& closing, const std::string& reason) {
   return absl::OkStatus();
 }
 
+// A twin has no peers, so it trusts this node's clock.
+Now Seats::TimeFor(const Shelf& shelf) const {
+  Now now = Driver::Clock();
+  now.confirmed_unix_ms = shelf.roster.only_voter() ? now.unix_ms : confirmed_unix_ms_;
+  return now;
+}
+
 void Seats::Maintain() {
   std::lock_guard changing(changing_);
   confirmed_unix_ms_ = Present()->seat->TimeOfPeers().value_or(confirmed_unix_ms_);
-  Now now = Driver::Clock();
-  now.confirmed_unix_ms = confirmed_unix_ms_;
-  for (const AdoptedPtr& one : served()) {
-    for (const Shelf& shelf : one->shelves) shelf.driver->ConfirmTime(confirmed_unix_ms_);
+  for (const AdoptedPtr& one : all()) {
+    if (one->twin && !one->seat) EndIdleTwin(one);
     if (one->record.state != SeatRecord::State::kClosing) continue;
-    // Until then, another node can have an open round for this roster.
-    const auto lifetime =
-        static_cast<int64_t>(one->record.roster.parameters().longest_lifetime_ms);
-    // Such a round then needs both phases, whose deadlines its query can extend.
-    const NodeStatus seat = one->seat->Status();
-    const int64_t end = one->record.since_unix_ms + lifetime + seat.awaited_phases_ms;
-    if ((seat.rounds_open == 0 ? now.unix_ms : now.ForDeletions()) < end) continue;
+    const NodeStatus seat = one->seat->council().Status();
+    if (!IsPastClosingEnd(one->record, seat, TimeFor(one->council()))) continue;
     if (absl::Status ended = End(one, "this node has retired the round's roster"); !ended.ok()) {
       environment_.logger->warn("cannot retire {}: {}", Named(one->record.roster),
                                 std::string(ended.message()));
     }
   }
-  if (now.monotonic_ms < next_retain_ms_ || confirmed_unix_ms_ == 0) return;
-  next_retain_ms_ = now.monotonic_ms + kRetainEveryMs;
   for (const ShelfPtr& one : shelves()) {
-    if (one->kept) RetainKept(*one, now.ForDeletions());
+    const Now now = TimeFor(*one);
+    if (one->kept) {
+      RetainKept(*one, now);
+    } else {
+      one->driver->ConfirmTime(now.confirmed_unix_ms);
+    }
   }
 }
 
+void Seats::EndIdleTwin(const AdoptedPtr& retired) {
+  Driver& twin = retired->twin->driver();
+  const NodeStatus status = twin.Status();
+  if (status.rounds_open > 0 || status.mailbox_inputs > 0) return;
+  twin.End("this node has retired the round's roster");
+  Exchange(retired, std::make_shared<Adopted>(environment_, retired->record, nullptr, nullptr));
+}
+
 // Served rosters delete their old rounds themselves.
-void Seats::RetainKept(Shelf& kept, int64_t now_unix_ms) {
+void Seats::RetainKept(Shelf& kept, Now now) {
+  if (now.monotonic_ms < kept.next_retain_ms || now.confirmed_unix_ms == 0) return;
+  kept.next_retain_ms = now.monotonic_ms + kRetainEveryMs;
   WriteBatch writes;
   absl::StatusOr<Archive> archive = Archive::Open(kept.store);
   absl::Status status = archive.status();
   if (archive.ok()) {
-    archive->Retain(RetentionOf(environment_.config, kept.roster), now_unix_ms, &writes);
+    archive->Retain(RetentionOf(environment_.config, kept.roster), now.ForDeletions(), &writes);
     if (!writes.empty()) status = environment_.store.WriteSynced(kept.store.InWhole(writes));
     if (status.ok()) kept.kept_rounds = archive->size();
   }
@@ -76,7 +84,10 @@ void Seats::RetainKept(Shelf& kept, int64_t now_unix_ms) {
 
 void Seats::Stop() {
   std::lock_guard changing(changing_);
-  for (const AdoptedPtr& one : served()) one->seat->Stop();
+  for (const AdoptedPtr& one : all()) {
+    if (one->seat) one->seat->Stop();
+    if (one->twin) one->twin->driver().Stop();
+  }
 }
 
 // One seat has found statements of this key that are not in the database. This affects all seats.

@@ -30,9 +30,17 @@ int NextStopSignal(const RunningNode& node, std::chrono::milliseconds patience) 
   return 0;
 }
 
+bool HasOpenLocalRound(Council& council, const NodeStatus& status) {
+  const auto rounds = council.ListRounds(status.rounds_open, std::nullopt);  // open ones come first
+  return rounds.ok() && std::ranges::any_of(*rounds, [](const RoundSummary& round) {
+           return round.local && round.state == RoundSummary::State::kRunning;
+         });
+}
+
 bool CanAnswerWaitingClients(const RunningNode& node) {
   const NodeStatus status = node.council.Status();
-  return status.responding && status.reachable >= status.n - status.f && node.clients.Any();
+  if (!status.responding || !node.clients.Any()) return false;
+  return status.reachable >= status.n - status.f || HasOpenLocalRound(node.council, status);
 }
 
 // A second SIGTERM does not end the wait, because some supervisors signal a process and its group.

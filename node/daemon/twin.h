@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "node/codec/verifier.h"
 #include "node/runtime/database/seat_table.h"
 #include "node/runtime/driver.h"
@@ -18,16 +18,18 @@ struct SeatEnvironment;
 // Thread-safe.
 class Twin {
  public:
-  Twin(const SeatEnvironment& environment, const SeatRecord& of_seat, NodeIndex self,
-       Driver::Log log);
-
-  // Recovers the open rounds, and starts. `options`: those of the seat.
-  absl::Status Start(const SeatEnvironment& environment, Replica::Options options);
+  // Recovers the open rounds, and starts. Null if the roster lacks this node, or if it is retired
+  // and has no open local round.
+  static absl::StatusOr<std::shared_ptr<Twin>> StartIfNeeded(const SeatEnvironment& environment,
+                                                             const SeatRecord& of_seat);
 
   const Verifier& verifier() const { return verifier_; }
   Driver& driver() { return driver_; }
 
  private:
+  Twin(const SeatEnvironment& environment, const SeatRecord& of_seat, NodeIndex self);
+  absl::Status Start(const SeatEnvironment& environment, const Replica::Options& options);
+
   const Roster roster_;
   Keyspace store_;
   const Verifier verifier_;

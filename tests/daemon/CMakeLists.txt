@@ -1,6 +1,6 @@
 decentd_test(clock_offset_test SOURCES clock_offset_test.cc DEPS daemon)
 decentd_test(model_config_test SOURCES model_config_test.cc DEPS daemon)
-decentd_test(notices_test SOURCES draft_relay_test.cc notices_test.cc DEPS daemon)
+decentd_test(notices_test SOURCES draft_relay_test.cc handover_test.cc notices_test.cc DEPS daemon)
 decentd_test(seats_test
   SOURCES roster_changes_test.cc seats_test.cc twin_test.cc
           ${PROJECT_SOURCE_DIR}/tests/sanitizers/grpc.cc

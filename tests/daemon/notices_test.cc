@@ -1,4 +1,4 @@
-// Notices of faulty members, and the times of a handover.
+// Notices of faulty members.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -7,8 +7,7 @@
 #include "crypto/ed25519_signer.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
-#include "node/daemon/handover.h"
-#include "node/daemon/notice_board.h"
+#include "node/membership/notice_board.h"
 
 namespace decentd {
 namespace {
@@ -113,44 +112,6 @@ TEST_F(NoticeBoardTest, HidesARosterWhoseFileWouldPreventTheNextStart) {
   ASSERT_TRUE(board_.Receive(
       roster_, SignNotice(*member_, NoticeKind::kProposal, roster_.cluster_id(), 3, cut)));
   EXPECT_FALSE(board_.All()[0]->roster);
-}
-
-using Step = Handover::Step;
-
-// The time of the first step, or -1.
-int64_t FirstStepMs(const Handover::Facts& facts, Step expected) {
-  Handover handover;
-  for (int64_t now = 0; now < 3'600'000; now += 1'000) {
-    const Step step = handover.Next(facts, now);
-    if (step == Step::kWait) continue;
-    EXPECT_EQ(step, expected);
-    return now;
-  }
-  return -1;
-}
-
-TEST(Handover, SwitchesOnlyWithAQuorumOfBothRosters) {
-  EXPECT_EQ(FirstStepMs({.accepted = true}, Step::kSwitch), -1);
-  EXPECT_EQ(FirstStepMs({.new_has_quorum = true}, Step::kSwitch), -1);
-  EXPECT_EQ(FirstStepMs({.accepted = true, .new_has_quorum = true}, Step::kSwitch), 0);
-}
-
-TEST(Handover, WaitsForRoundsAndMembers) {
-  Handover::Facts facts{.switched = true, .new_has_quorum = true, .old_has_quorum = true};
-  EXPECT_EQ(FirstStepMs(facts, Step::kClose), Handover::kQuietMs);
-  facts.open_rounds = 1;
-  EXPECT_EQ(FirstStepMs(facts, Step::kClose), Handover::kMaxActiveMs);
-  facts.closing = facts.all_switched = true;
-  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), -1);
-  facts.old_has_quorum = false;
-  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), Handover::kPatienceMs);
-  facts.new_has_quorum = false;  // the node is cut off
-  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), -1);
-  facts.new_has_quorum = facts.old_has_quorum = true;
-  facts.open_rounds = 0;
-  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), Handover::kQuietMs);
-  facts.all_switched = false;
-  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), Handover::kPatienceMs);
 }
 
 }  // namespace

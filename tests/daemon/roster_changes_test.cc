@@ -1,6 +1,6 @@
 // Proposals, approvals and addresses at one node. Its peers have no address, so it has no link, and
 // the tests put their notices on its board.
-#include "node/daemon/roster_changes.h"
+#include "node/membership/roster_changes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -39,13 +39,14 @@ class RosterChangesTest : public SeatsFixture {
     parameters.patience_factor = variant;
     return Roster(epoch, nodes, parameters);
   }
+  ChangingNode Node() { return {*identity_, config_.roster, store_, *board_, *seats_, *logger_}; }
   void Restart() {
     changes_.reset();
     seats_.reset();
     environment_->notices = &board_.emplace();
     const Roster configured = *LoadRoster(config_.roster);
     ASSERT_EQ(Open(configured), absl::OkStatus());
-    changes_.emplace(*environment_, *seats_, configured);
+    changes_.emplace(Node(), configured);
   }
   void StartWith(const Roster& roster) {
     ASSERT_TRUE(ReplaceFile(config_.roster, RenderRoster(roster)).ok());
@@ -118,6 +119,22 @@ TEST_F(RosterChangesTest, NoNoticeOfAPeerAdoptsARoster) {
   EXPECT_FALSE(changes_->Proposals()[0].approved);
 }
 
+TEST_F(RosterChangesTest, AnApprovalWithoutItsSeatNeedsTheOperatorAndBlocksNoLaterOne) {
+  for (const uint32_t next_epoch : {2, 3}) {
+    StartEmpty();
+    ASSERT_EQ(NoticeExchange(Node()).Publish(NoticeKind::kApproval, Four(1).cluster_id(),
+                                             EncodeRosterLine(Four(2))),
+              absl::OkStatus());
+    Restart();
+    changes_->Maintain();
+    EXPECT_EQ(StatesText(), "1 active");
+    EXPECT_FALSE(changes_->Proposals().at(0).approved);
+    EXPECT_EQ(Approve(Four(next_epoch)), Code::kOk);
+    EXPECT_EQ(StatesText(), Concat("1 active, ", next_epoch, " active"));
+    EXPECT_TRUE(changes_->Proposals().at(0).approved);
+  }
+}
+
 // The database is that of the backup, and the file has a later roster.
 TEST_F(RosterChangesTest, ARestoredNodeTakesPartInTheNextChange) {
   const struct {
@@ -152,7 +169,7 @@ TEST_F(RosterChangesTest, AnApprovalLeavesTwoAdoptedRostersToTheOperator) {
 
 TEST_F(RosterChangesTest, TheExchangeAppliesEachAddressThatIsNewestAndFree) {
   StartEmpty();
-  NoticeExchange exchange(*environment_, *seats_);
+  NoticeExchange exchange(Node());
   const struct {
     size_t peer;
     const char* address;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/runtime/database/binding.h"
 #include "node/runtime/database/database_check.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/used_roster.h"
@@ -28,12 +29,13 @@ class TwinTest : public SeatsFixture {
     }
     return Roster(epoch, nodes, NewRosterParameters());
   }
-  Envelope Solo(const Roster& roster, const std::string& member, bool local) {
+  Envelope Solo(const Roster& roster, const std::string& member, bool local,
+                int64_t lifetime_ms = 600'000) {
     Query query;
     query.client_key = identity_->public_key();
     query.messages = {{"user", "Why?"}};
     query.nonce = std::string(limits::kNonceBytes, ++questions_);
-    query.expiry_unix_ms = Driver::Clock().unix_ms + 600'000;
+    query.expiry_unix_ms = Driver::Clock().unix_ms + lifetime_ms;
     query = testing::AsLocal(std::move(query), member);
     query.local = local;
     return SignQuery(*identity_, roster.cluster_id(), query);
@@ -79,7 +81,7 @@ TEST_F(TwinTest, ASharedNodeRefusesAnOrdinarySoloOfEachOwnNode) {
   EXPECT_FALSE(refused("alice") || refused("bob"));
 }
 
-TEST_F(TwinTest, ARetiredRosterKeepsItsLocalRoundsAndTakesNoMore) {
+TEST_F(TwinTest, ARetiredRosterFinishesItsLocalRoundsAndTakesNoMore) {
   const Roster first = Shared(1);
   ASSERT_TRUE(Open(first).ok());
   EXPECT_FALSE(HasUsedRoster(store_).value());
@@ -99,8 +101,13 @@ TEST_F(TwinTest, ARetiredRosterKeepsItsLocalRoundsAndTakesNoMore) {
   ASSERT_TRUE(Open(Shared(2)).ok());
   EXPECT_TRUE(seats_->GetRound(ended).value().local);
   EXPECT_TRUE(VerifyBundleOrLocal(seats_->GetBundle(ended).value(), &first).ok());
-  EXPECT_EQ(seats_->GetRound(open).value().state, RoundSummary::State::kUndecided);
-  EXPECT_EQ(seats_->Status().rounds_stored, 1u);
+  seats_->Maintain();
+  EXPECT_EQ(seats_->GetRound(open).value().state, RoundSummary::State::kRunning);
+  EXPECT_EQ(seats_->Status().rounds_open, 1u);
+  Cancel(first, open);
+  EXPECT_TRUE(seats_->GetBundle(open).ok());
+  seats_->Maintain();
+  EXPECT_EQ(seats_->Status().rounds_stored, 2u);
   EXPECT_TRUE(absl::IsFailedPrecondition(Submit(Solo(first, "alice", true)).status()));
   EXPECT_TRUE(Submit(Solo(Shared(2), "alice", true)).ok());
 
@@ -113,6 +120,39 @@ TEST_F(TwinTest, ARetiredRosterKeepsItsLocalRoundsAndTakesNoMore) {
     return true;
   };
   EXPECT_TRUE(store_.Scan("", "", false, check).ok());
+}
+
+TEST_F(TwinTest, RetentionNeedsNoPeer) {
+  config_.retention.rounds = 1;
+  ASSERT_TRUE(Open(Shared(1)).ok());
+  const auto ask_twice = [this](const Roster& roster) {
+    for (int i = 0; i < 2; ++i) Cancel(roster, Submit(Solo(roster, "alice", true, 1'000)).value());
+  };
+  ask_twice(Shared(1));
+  ASSERT_TRUE(seats_->Adopt(Shared(2)).ok());
+  ASSERT_TRUE(seats_->Retire(/*now=*/true, /*anyway=*/true).ok());
+  ask_twice(Shared(2));
+  std::this_thread::sleep_for(std::chrono::milliseconds(1'100));
+  ASSERT_TRUE(Open(Shared(2)).ok());
+  ASSERT_EQ(seats_->Status().rounds_stored, 4u);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (seats_->Status().rounds_stored > 2 && std::chrono::steady_clock::now() < deadline) {
+    seats_->Maintain();
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  EXPECT_EQ(seats_->Status().rounds_stored, 2u);
+}
+
+TEST_F(TwinTest, ALostDatabaseSuspendsOnlyTheCouncilsRounds) {
+  ASSERT_TRUE(Open(Shared(1)).ok());
+  seats_.reset();
+  const int64_t now = Driver::Clock().unix_ms;
+  ASSERT_TRUE(AcceptLostDatabase(store_, folder_ / "binding", now + 4'200'000, now + 600'000).ok());
+  for (const Roster& roster : {Shared(1), Shared(2)}) {
+    ASSERT_TRUE(Open(roster).ok());
+    EXPECT_TRUE(Submit(Solo(roster, "alice", true)).ok());
+    EXPECT_TRUE(absl::IsFailedPrecondition(Submit(Solo(roster, "bob", false)).status()));
+  }
 }
 
 TEST_F(TwinTest, ALocalProofAmongTheCouncilsRoundsIsADamage) {

@@ -76,6 +76,9 @@ MAY_INCLUDE = {
                       "node/base/text/", "node/proof/history/", "node/base/http/query.h",
                       "node/base/process/write_file.h", "node/spending/",
                       "node/base/live_setting.h"),
+    "node/membership/": (*SHARED, "node/base/log/log.h", "node/config/", "node/council/",
+                         "node/runtime/database/", "node/runtime/now.h", "storage/store.h",
+                         "node/transport/link_options.h"),
     "node/daemon/": ANYTHING,
     "node/": ANYTHING,         # main.cc
     "tools/decentctl/cluster/": (*SHARED, "node/questions/client/", "node/config/",

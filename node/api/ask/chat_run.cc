@@ -53,7 +53,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       self->CancelIfLeft();
     });
     exchange_->OnStop([self = shared_from_this()] {
-      self->Fail(ServerError(503, "node_stopping", "this node stops; the round goes on at the others"));
+      self->Fail(ServerError(503, "node_stopping",
+                             self->IsLocal() ? "this node stops; the round continues after its restart"
+                                             : "this node stops; the round goes on at the others"));
     });
     ScheduleTick();
     OnWorker([this, reader] {
@@ -117,6 +119,10 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (round.ok() && (round->state == kRunning || round->state == kDecided)) return rounds;
     access_.repeated->Leave(key, rounds, *exchange_, End::kFailed);
     return access_.repeated->Join(key, exchange_);
+  }
+
+  bool IsLocal() const {
+    return round_ && access_.council.GetRound(*round_).value_or(RoundSummary{}).local;
   }
 
   bool HasClosedStream() {

@@ -6,6 +6,7 @@ Json ToJson(const RosterProposal& proposal) {
   return {{"id", proposal.id},
           {"epoch", proposal.epoch},
           {"changes", proposal.changes},
+          {"warnings", proposal.warnings},
           {"proposers", proposal.proposers},
           {"approvals", proposal.approvals},
           {"approvals_needed", proposal.approvals_needed},
@@ -14,6 +15,8 @@ Json ToJson(const RosterProposal& proposal) {
           {"members_needed", proposal.members_needed},
           {"missing_members", proposal.missing_members},
           {"needs_retire", proposal.needs_retire},
+          {"awaited_members", proposal.awaited_members},
+          {"refusal", proposal.refusal},
           {"line", proposal.line}};
 }
 
@@ -32,6 +35,9 @@ absl::StatusOr<RosterProposal> ProposalFromJson(const Json& json) {
     json.at("members_needed").get_to(proposal.members_needed);
     json.at("missing_members").get_to(proposal.missing_members);
     json.at("needs_retire").get_to(proposal.needs_retire);
+    proposal.awaited_members = json.value("awaited_members", proposal.awaited_members);
+    proposal.warnings = json.value("warnings", proposal.warnings);
+    proposal.refusal = json.value("refusal", proposal.refusal);
   } catch (const Json::exception& error) {
     return absl::InternalError(std::string("invalid proposal in the reply: ") + error.what());
   }

@@ -100,7 +100,7 @@ Tie TieInFile(const std::string& file) {
 }
 
 // Gives up the open rounds of one roster and raises its watermark: the node may have voted in
-// rounds that an old copy does not contain.
+// rounds that an old copy does not contain. No peer has the votes of a twin, so it needs no watermark.
 absl::StatusOr<WriteBatch> GiveUpRounds(Store& store, const std::string& prefix,
                                         int64_t watermark_unix_ms) {
   const Keyspace keyspace(store, prefix);
@@ -108,7 +108,7 @@ absl::StatusOr<WriteBatch> GiveUpRounds(Store& store, const std::string& prefix,
   if (!archive.ok()) return archive.status();
   WriteBatch writes;
   if (absl::Status counted = archive->parts().Recount(&writes); !counted.ok()) return counted;
-  archive->RaiseWatermark(watermark_unix_ms, &writes);
+  if (!prefix.starts_with(keys::kTwin)) archive->RaiseWatermark(watermark_unix_ms, &writes);
   std::optional<RoundId> last;
   absl::Status status = keyspace.Scan(keys::kJournal, PrefixEnd(keys::kJournal), false,
                                       [&](std::string_view key, std::string_view) {

@@ -71,10 +71,12 @@ std::string TextElsewhere(const fs::path& folder) {
 // The other members count on the node's key, which has no replacement. The user therefore deletes
 // it.
 std::string HowToLeave(const fs::path& folder) {
-  return Concat("The other members keep their copies of all rounds. To leave the council:\n",
-                "  1. Agree on your removal with 'decentctl roster propose --remove NAME'.\n",
-                "  2. Run ", CommandFor("down", folder), "\n",
-                "  3. Delete the node's files, and the places that 'down' lists.");
+  return Concat(
+      "The other members keep their copies of the council's rounds, but only this "
+      "node has your local rounds. To leave the council:\n",
+      "  1. Agree on your removal with 'decentctl roster propose --remove NAME'.\n", "  2. Run ",
+      CommandFor("down", folder), "\n",
+      "  3. Delete the node's files, and the places that 'down' lists.");
 }
 
 std::string RemainingHooks() {

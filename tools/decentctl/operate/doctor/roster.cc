@@ -1,7 +1,6 @@
 #include "tools/decentctl/operate/doctor/roster.h"
 
 #include <string>
-#include <utility>
 
 namespace decentd::doctor {
 
@@ -14,9 +13,9 @@ Findings CheckRosterChanges(const RosterStanding& standing,
                         standing.InWords(), invocation.WithFlagsInAdvice(standing.Remedy())});
   }
   for (const RosterProposal& one : proposals) {
-    const bool is_approved = std::cmp_greater_equal(one.approvals.size(), one.approvals_needed);
     const std::string obstacle = ObstacleOfProposal(one);
-    if (obstacle.empty() || standing.Outdates(one) || !(is_approved || one.needs_retire)) continue;
+    if (obstacle.empty() || standing.Outdates(one) || !(one.HasQuorum() || one.needs_retire))
+      continue;
     findings.push_back({State::kWarning, "proposal",
                         one.id + ": " + invocation.WithFlagsInAdvice(obstacle),
                         "'" + invocation.Advised("status") + "' shows its changes"});

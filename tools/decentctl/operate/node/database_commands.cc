@@ -94,7 +94,7 @@ ExitCode RunDatabaseCheck(const DatabaseArguments& arguments, const Context& con
     return context.Fail(
         ExitCode::kError,
         absl::StrCat(std::string(files.message()),
-                     "; restore a backup, or keep the readable data with 'decentctl db repair'"));
+                     "; keep the readable data with 'decentctl db repair'"));
   }
   const bool show = isatty(STDERR_FILENO) != 0;
   const auto report = CheckDatabase(**store, *roster, [&](uint64_t records) {

@@ -445,10 +445,11 @@ class Joiner {
       return;
     }
     if (runs && !joined.status.voting) {
-      context_.out
-          << "Absent      " << PrintableLine(joined.status.not_voting_because)
-          << "\n            Keep the node running. It accepts questions when it votes again."
-          << "\nRounds      " << context_.invocation.Advised("rounds recover") << "\n";
+      context_.out << "Absent      " << PrintableLine(joined.status.not_voting_because)
+                   << "\n            Keep the node running. It accepts questions to the council "
+                      "when it votes "
+                      "again."
+                   << "\nRounds      " << context_.invocation.Advised("rounds recover") << "\n";
     }
     context_.out << "Ask         decentctl ask"
                  << (is_default ? "" : " --config " + up::ShellWord(site_.ClientFile()))

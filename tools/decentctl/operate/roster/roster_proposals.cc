@@ -131,8 +131,23 @@ absl::StatusOr<RosterProposal> SendProposal(const ProposalArguments& arguments,
 
 std::vector<std::string> EffectsOfProposal(const RosterProposal& proposal) {
   const absl::StatusOr<Roster> roster = ParseRosterLine(proposal.line);
-  if (roster.ok()) return RosterEffects(*roster);
-  return {Concat("warning: cannot tell what it withstands: ", MessageOf(roster.status()))};
+  if (!roster.ok()) {
+    return {Concat("warning: cannot tell what it withstands: ", MessageOf(roster.status()))};
+  }
+  std::vector<std::string> effects = RosterEffects(*roster);
+  for (const std::string& warning : proposal.warnings) effects.push_back("warning: " + warning);
+  return effects;
+}
+
+// The rest of a change, apart from this operator's approval.
+std::vector<std::string> NextSteps(const RosterProposal& proposal) {
+  const std::string obstacle = ObstacleOfProposal(proposal);
+  if (!obstacle.empty()) return {obstacle};
+  if (proposal.HasRemovedThisNode()) {
+    return {RemovalInWords(proposal), "stop this node when its links have ended"};
+  }
+  if (!proposal.approved || proposal.removes_this_node) return {};
+  return {"the node switches when enough members serve the new roster"};
 }
 
 // A member that does not vote, as after a lost database, can still approve.
@@ -233,7 +248,8 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
     context.out << "\nYou run:\n  " << context.invocation.Advised(approve)
                 << "\nEach other member runs:\n";
   }
-  context.out << "  decentctl " << approve << "\n";
+  context.out << "  decentctl " << approve << "\n"
+              << "After the switch, a member that has not approved counts as a stopped node.\n";
   if (!arguments.add.empty() || !arguments.replace.empty() || !arguments.roster.empty()) {
     context.out << "\nA new member runs:\n  decentctl join '" << sent->line << "'\n";
   }
@@ -356,8 +372,9 @@ std::string DescribeChangeOfNode(const NodeConfig& config, const Roster& present
                                  const Roster& next) {
   std::string text = "Compared with this node's roster, the new one\n" +
                      DescribeRosterChange(RosterDifferences(present, next), next);
-  for (const std::string& warning : RolesWithoutModel(config, present, next)) {
-    Append(text, "  warning: ", warning, "\n");
+  for (const auto& warnings :
+       {NewcomerWarnings(present, next), RolesWithoutModel(config, present, next)}) {
+    for (const std::string& warning : warnings) Append(text, "  warning: ", warning, "\n");
   }
   return text;
 }
@@ -366,7 +383,7 @@ nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {
   nlohmann::ordered_json json = ToJson(proposal);
   if (const absl::StatusOr<Roster> roster = ParseRosterLine(proposal.line); roster.ok()) {
     json["withstands"] = FaultsInJson(*roster);
-    json["warnings"] = RosterWarnings(*roster);
+    for (const std::string& warning : RosterWarnings(*roster)) json["warnings"].push_back(warning);
   }
   return json;
 }
@@ -389,20 +406,11 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals,
     }
     line("approved by ", one.approvals.empty() ? "no member" : Join(one.approvals, ", "),
          "; needs ", one.approvals_needed);
-    const std::string obstacle = ObstacleOfProposal(one);
-    if (!obstacle.empty()) line(invocation.WithFlagsInAdvice(obstacle));
-    const bool has_quorum = std::cmp_greater_equal(one.approvals.size(), one.approvals_needed);
-    if (one.removes_this_node && has_quorum && obstacle.empty()) {
-      line("the others continue without this node; stop it when its links have ended");
-    } else if (one.approved) {
-      if (!one.removes_this_node && obstacle.empty()) {
-        line("the node switches when enough members serve the new roster");
-      }
-    } else {
-      line(has_quorum && obstacle.empty() ? "this node is left behind until you run: "
-                                          : "to agree, run: ",
-           invocation.Advised("roster approve " + one.id));
-    }
+    for (const std::string& step : NextSteps(one)) line(invocation.WithFlagsInAdvice(step));
+    if (one.approved || one.HasRemovedThisNode()) continue;
+    const bool is_behind = one.HasQuorum() && ObstacleOfProposal(one).empty();
+    line(is_behind ? "this node is left behind until you run: " : "to agree, run: ",
+         invocation.Advised("roster approve " + one.id));
   }
   return text;
 }

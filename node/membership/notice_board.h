@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/daemon/notice.h"
+#include "node/membership/notice.h"
 
 namespace decentd {
 

@@ -1,4 +1,4 @@
-#include "node/daemon/notice.h"
+#include "node/membership/notice.h"
 
 #include <algorithm>
 #include <array>

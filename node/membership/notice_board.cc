@@ -1,4 +1,4 @@
-#include "node/daemon/notice_board.h"
+#include "node/membership/notice_board.h"
 
 namespace decentd {
 

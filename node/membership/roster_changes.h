@@ -11,17 +11,16 @@
 
 #include "absl/status/statusor.h"
 #include "node/council/roster_proposal.h"
-#include "node/daemon/handover.h"
-#include "node/daemon/notice_exchange.h"
-#include "node/daemon/seats.h"
+#include "node/membership/handover.h"
+#include "node/membership/notice_exchange.h"
 
 namespace decentd {
 
 // Thread-safe. The functions of the operator are those of OperatorActions.
 class RosterChanges {
  public:
-  // `configured` is the roster file's content. The other arguments outlive the object.
-  RosterChanges(const SeatEnvironment& environment, Seats& seats, const Roster& configured);
+  // `configured` is the roster file's content.
+  RosterChanges(const ChangingNode& node, const Roster& configured);
 
   absl::StatusOr<RosterStatus> Adopt(const Roster& roster);
   absl::StatusOr<RosterProposal> Propose(const std::string& line, const std::string& base);
@@ -38,9 +37,8 @@ class RosterChanges {
 
  private:
   void Step();
-  void ReportWaiting();
+  void ReportWaiting(const std::vector<RosterProposal>& proposals);
   void Advance(int64_t monotonic_ms);
-  absl::Status CheckNotLeftBehind() const;
   absl::StatusOr<Roster> Lookup(const std::string& id_or_line, const Roster& present) const;
   absl::Status CheckFirstOfEpoch(const Roster& next, const Roster& present) const;
   absl::Status MakeRoom(const Roster& next, const Roster& present);
@@ -48,13 +46,13 @@ class RosterChanges {
   NoticePtr About(NoticeKind kind, const PublicKey& author, const Roster& base) const;
   bool HasApproved(const PublicKey& member, const Roster& base, const Roster& next) const;
   RosterProposal Report(const Roster& base, const Roster& next) const;
-  void ReportObstacles(const Roster& base, const Roster& next, RosterProposal& report) const;
-  // The members of `old` that serve or approve `next`. `of_next`: the status of its seat.
-  int CountSupporters(const Roster& old, const Roster& next, const NodeStatus& of_next) const;
+  void ReportProgress(const Roster& base, const Roster& next, RosterProposal& report) const;
+  std::string RefusalBecauseOf(const RosterProposal& proposal) const;
+  Transition TransitionOf(const ServedRoster& old, const ServedRoster& next) const;
 
-  const SeatEnvironment& environment_;
+  const ChangingNode node_;
   const PublicKey& self_;
-  Seats& seats_;
+  Seating& seats_;
   std::mutex mutex_;
   NoticeExchange exchange_;
   Handover handover_;

@@ -1,4 +1,4 @@
-#include "node/daemon/notice_exchange.h"
+#include "node/membership/notice_exchange.h"
 
 #include <algorithm>
 #include <utility>
@@ -7,6 +7,7 @@
 #include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
 #include "node/runtime/database/keys.h"
+#include "node/transport/link_options.h"
 
 namespace decentd {
 namespace {
@@ -29,27 +30,26 @@ std::vector<std::string> AddressesIn(const Roster& roster, const PublicKey& memb
 
 }  // namespace
 
-NoticeExchange::NoticeExchange(const SeatEnvironment& environment, Seats& seats)
-    : environment_(environment), seats_(seats), board_(*environment.notices) {
+NoticeExchange::NoticeExchange(ChangingNode node) : node_(std::move(node)), board_(node_.notices) {
   const absl::Status status =
-      environment.store.Scan(keys::kNotice, PrefixEnd(keys::kNotice), false,
-                             [&](std::string_view, std::string_view value) {
-                               absl::StatusOr<SignedNotice> notice = ReadNotice(std::string(value));
-                               if (notice.ok()) board_.Offer(*std::move(notice), /*is_news=*/false);
-                               return true;
-                             });
-  if (!status.ok()) environment.logger->warn("cannot read the notices: {}", MessageOf(status));
+      node_.store.Scan(keys::kNotice, PrefixEnd(keys::kNotice), false,
+                       [&](std::string_view, std::string_view value) {
+                         absl::StatusOr<SignedNotice> notice = ReadNotice(std::string(value));
+                         if (notice.ok()) board_.Offer(*std::move(notice), /*is_news=*/false);
+                         return true;
+                       });
+  if (!status.ok()) node_.logger.warn("cannot read the notices: {}", MessageOf(status));
 }
 
 absl::Status NoticeExchange::Publish(NoticeKind kind, const Digest& cluster_id,
                                      std::string_view payload) {
-  const NoticeSlot slot{kind, environment_.identity.public_key(), cluster_id};
+  const NoticeSlot slot{kind, node_.identity.public_key(), cluster_id};
   const NoticePtr last = board_.Find(slot);
   // The clock continues the sequence after a lost database.
   const uint64_t sequence =
-      std::max(static_cast<uint64_t>(Driver::Clock().unix_ms), last ? last->sequence + 1 : 0);
+      std::max(static_cast<uint64_t>(node_.seats.Clock().unix_ms), last ? last->sequence + 1 : 0);
   absl::StatusOr<SignedNotice> notice =
-      ReadNotice(SignNotice(environment_.identity, kind, cluster_id, sequence, payload));
+      ReadNotice(SignNotice(node_.identity, kind, cluster_id, sequence, payload));
   if (!notice.ok()) return notice.status();
   if (notice->bytes.size() > kMaxNoticeBytes) {
     return InvalidArgument("the roster is too large for the links (limit ", kMaxNoticeBytes,
@@ -57,32 +57,32 @@ absl::Status NoticeExchange::Publish(NoticeKind kind, const Digest& cluster_id,
   }
   WriteBatch writes;
   writes.Put(StoreKeyOf(slot), notice->bytes);
-  if (absl::Status status = environment_.store.WriteSynced(writes); !status.ok()) return status;
+  if (absl::Status status = node_.store.WriteSynced(writes); !status.ok()) return status;
   board_.Offer(*std::move(notice), /*is_news=*/true);
   return absl::OkStatus();
 }
 
 absl::Status NoticeExchange::MoveSelf(const std::vector<std::string>& addresses) {
-  const PublicKey& self = environment_.identity.public_key();
-  const std::string& file = environment_.config.roster;
+  const PublicKey& self = node_.identity.public_key();
+  const std::string& file = node_.roster_file;
   if (absl::Status status = MoveInSeats(self, addresses); !status.ok()) return status;
   WriteBatch writes;
   const absl::Status written = WriteAddresses(file, self, addresses);
   if (!written.ok()) {
-    environment_.logger->warn("cannot put this node's addresses into {}: {}; edit it yourself",
-                              file, MessageOf(written));
+    node_.logger.warn("cannot put this node's addresses into {}: {}; edit it yourself", file,
+                      MessageOf(written));
   }
   if (const absl::StatusOr<Roster> left = LoadRoster(file); !written.ok() && left.ok()) {
     writes.Put(OutdatedAddressesKey(), Join(AddressesIn(*left, self), ","));
   } else {
     writes.Delete(OutdatedAddressesKey());
   }
-  if (absl::Status status = environment_.store.WriteSynced(writes); !status.ok()) return status;
+  if (absl::Status status = node_.store.WriteSynced(writes); !status.ok()) return status;
   return Publish(NoticeKind::kAddresses, {}, Join(addresses, ","));
 }
 
 NoticePtr NoticeExchange::OwnAddresses() const {
-  return board_.Find({NoticeKind::kAddresses, environment_.identity.public_key(), {}});
+  return board_.Find({NoticeKind::kAddresses, node_.identity.public_key(), {}});
 }
 
 void NoticeExchange::Announce(const Roster& roster) {
@@ -91,15 +91,15 @@ void NoticeExchange::Announce(const Roster& roster) {
   const std::vector<std::string> addresses = AddressesIn(roster, own->slot.author);
   if (addresses == own->addresses) return;
   if (const absl::Status status = MoveSelf(addresses); !status.ok()) {
-    environment_.logger->warn("cannot announce this node's addresses: {}", MessageOf(status));
+    node_.logger.warn("cannot announce this node's addresses: {}", MessageOf(status));
   }
 }
 
 void NoticeExchange::Resume() {
   const NoticePtr own = OwnAddresses();
   if (!own) return;
-  const Roster present = seats_.present();
-  const absl::StatusOr<std::string> outdated = environment_.store.Get(OutdatedAddressesKey());
+  const Roster present = node_.seats.present();
+  const absl::StatusOr<std::string> outdated = node_.store.Get(OutdatedAddressesKey());
   if (outdated.ok() && *outdated == Join(AddressesIn(present, own->slot.author), ",")) {
     unstored_.insert(own->slot);  // the first Step applies it again
     return;
@@ -111,7 +111,7 @@ absl::Status NoticeExchange::MoveInSeats(const PublicKey& member,
                                          const std::vector<std::string>& addresses) {
   absl::Status status;
   std::vector<Roster> moved;
-  for (const Seats::Served& one : seats_.Serving()) {
+  for (const ServedRoster& one : node_.seats.View()) {
     const std::optional<NodeIndex> index = one.roster.FindKey(member);
     if (!index || one.roster.node(*index).addresses == addresses) continue;
     std::vector<RosterNode> nodes = one.roster.nodes();
@@ -120,28 +120,28 @@ absl::Status NoticeExchange::MoveInSeats(const PublicKey& member,
     if (!roster.ok()) return roster.status();
     moved.push_back(*std::move(roster));
   }
-  for (const Roster& roster : moved) status.Update(seats_.Adopt(roster).status());
+  for (const Roster& roster : moved) status.Update(node_.seats.Adopt(roster).status());
   return status;
 }
 
 void NoticeExchange::Step(int64_t monotonic_ms) {
   const NoticeBoard::News news = board_.TakeNews(monotonic_ms);
   // After the news, so that it has the seats of all new links.
-  const std::vector<Seats::Served> served = seats_.Serving();
+  const std::vector<ServedRoster> served = node_.seats.View();
   const bool repeat = monotonic_ms >= next_repeat_ms_;
   if (repeat) next_repeat_ms_ = monotonic_ms + kRepeatNoticesMs;
   unstored_.insert(news.changed.begin(), news.changed.end());
   if (repeat || !news.changed.empty()) Keep(served);
-  for (const Seats::Served& one : served) Send(one, news, repeat);
+  for (const ServedRoster& one : served) Send(one.roster, news, repeat);
 }
 
 // The roster file decides the addresses at a start. An address is therefore stored last: until
 // then, it is news again when a peer repeats it.
-void NoticeExchange::Keep(const std::vector<Seats::Served>& served) {
+void NoticeExchange::Keep(const std::vector<ServedRoster>& served) {
   WriteBatch writes;
   std::vector<NoticePtr> waiting;
   for (const NoticePtr& notice : board_.All()) {
-    const auto has = [&](const Seats::Served& one) { return notice->slot.BelongsTo(one.roster); };
+    const auto has = [&](const ServedRoster& one) { return notice->slot.BelongsTo(one.roster); };
     if (std::ranges::none_of(served, has)) {
       board_.Erase(notice->slot);
       writes.Delete(StoreKeyOf(notice->slot));
@@ -154,13 +154,13 @@ void NoticeExchange::Keep(const std::vector<Seats::Served>& served) {
       // The links also follow if the file is read-only.
       const PublicKey& member = notice->slot.author;
       absl::Status status = MoveInSeats(member, notice->addresses);
-      status.Update(WriteAddresses(environment_.config.roster, member, notice->addresses));
+      status.Update(WriteAddresses(node_.roster_file, member, notice->addresses));
       if (!status.ok() && report) {
-        environment_.logger->warn("cannot keep the new address of the member with the key {}: {}",
-                                  member.Hex(), MessageOf(status));
+        node_.logger.warn("cannot keep the new address of the member with the key {}: {}",
+                          member.Hex(), MessageOf(status));
       }
       if (!status.ok()) return false;
-      if (member == environment_.identity.public_key()) writes.Delete(OutdatedAddressesKey());
+      if (member == node_.identity.public_key()) writes.Delete(OutdatedAddressesKey());
     }
     writes.Put(StoreKeyOf(notice->slot), notice->bytes);
     return true;
@@ -170,22 +170,20 @@ void NoticeExchange::Keep(const std::vector<Seats::Served>& served) {
   for (const bool report : {false, true}) {
     std::erase_if(failed, [&](const NoticePtr& notice) { return apply(notice, report); });
   }
-  const absl::Status status =
-      writes.empty() ? absl::OkStatus() : environment_.store.WriteSynced(writes);
-  if (!status.ok()) environment_.logger->warn("cannot store notices: {}", MessageOf(status));
+  const absl::Status status = writes.empty() ? absl::OkStatus() : node_.store.WriteSynced(writes);
+  if (!status.ok()) node_.logger.warn("cannot store notices: {}", MessageOf(status));
   unstored_.clear();
   for (const NoticePtr& notice : status.ok() ? failed : waiting) unstored_.insert(notice->slot);
 }
 
-void NoticeExchange::Send(const Seats::Served& served, const NoticeBoard::News& news,
+void NoticeExchange::Send(const Roster& roster, const NoticeBoard::News& news,
                           bool everything) const {
-  const Roster& roster = served.roster;
   for (const NoticePtr& notice : board_.All()) {
     if (!notice->slot.BelongsTo(roster)) continue;
     const bool to_all = everything || news.changed.contains(notice->slot);
     for (NodeIndex peer{0}; peer.value < roster.n(); ++peer.value) {
       if (to_all || news.linked.contains({roster.cluster_id(), peer})) {
-        served.seat->SendNotice(peer, notice->bytes);
+        node_.seats.SendNotice(roster, peer, notice->bytes);
       }
     }
   }

@@ -1,6 +1,8 @@
 // Stores the notices of the board, passes them on to the peers, and applies new addresses.
 #pragma once
 
+#include <spdlog/logger.h>
+
 #include <cstdint>
 #include <set>
 #include <string>
@@ -8,16 +10,27 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "node/daemon/notice_board.h"
-#include "node/daemon/seats.h"
+#include "node/membership/notice_board.h"
+#include "node/membership/seating.h"
+#include "storage/store.h"
 
 namespace decentd {
 
-// Not thread-safe. The arguments outlive the object. REQUIRES: environment.notices is set.
+// The parts of a node that a change of its roster needs. They outlive their users.
+struct ChangingNode {
+  const Signer& identity;
+  std::string roster_file;
+  Store& store;
+  NoticeBoard& notices;
+  Seating& seats;
+  spdlog::logger& logger;
+};
+
+// Not thread-safe.
 class NoticeExchange {
  public:
   // Reads the stored notices.
-  NoticeExchange(const SeatEnvironment& environment, Seats& seats);
+  explicit NoticeExchange(ChangingNode node);
 
   // Signs a notice of this node, stores it, and sends it with the next Step.
   absl::Status Publish(NoticeKind kind, const Digest& cluster_id, std::string_view payload);
@@ -34,11 +47,10 @@ class NoticeExchange {
   // Gives a member these addresses in all served rosters.
   absl::Status MoveInSeats(const PublicKey& member, const std::vector<std::string>& addresses);
   NoticePtr OwnAddresses() const;  // or null
-  void Keep(const std::vector<Seats::Served>& served);
-  void Send(const Seats::Served& served, const NoticeBoard::News& news, bool everything) const;
+  void Keep(const std::vector<ServedRoster>& served);
+  void Send(const Roster& roster, const NoticeBoard::News& news, bool everything) const;
 
-  const SeatEnvironment& environment_;
-  Seats& seats_;
+  const ChangingNode node_;
   NoticeBoard& board_;
   std::set<NoticeSlot> unstored_;
   int64_t next_repeat_ms_ = 0;

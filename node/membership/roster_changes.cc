@@ -1,4 +1,4 @@
-#include "node/daemon/roster_changes.h"
+#include "node/membership/roster_changes.h"
 
 #include <algorithm>
 #include <optional>
@@ -10,6 +10,7 @@
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/config/roster_plan.h"
+#include "node/config/roster_words.h"
 #include "node/council/roster_standing.h"
 
 namespace decentd {
@@ -34,36 +35,27 @@ absl::StatusOr<Roster> Following(const Roster& base, const Roster& next) {
   return MakeRoster(next.epoch(), std::move(nodes), next.parameters());
 }
 
-// A linked node that does not vote, as after a restored backup, still takes part in a change.
-bool HasQuorum(const NodeStatus& status) {
-  const auto silent = std::ranges::count_if(
-      status.members, [](const MemberPace& one) { return !one.not_voting_because.empty(); });
-  return status.reachable + silent >= status.n - status.f;
-}
-
-bool SeatReaches(const NodeStatus& seat, const std::string& name) {
-  return std::ranges::count(seat.rosters.front().reached, name) > 0;
+const ServedRoster* FindServed(const std::vector<ServedRoster>& served, const Roster& roster) {
+  const auto found = std::ranges::find(served, roster.cluster_id(),
+                                       [](const auto& one) { return one.roster.cluster_id(); });
+  return found == served.end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-RosterChanges::RosterChanges(const SeatEnvironment& environment, Seats& seats,
-                             const Roster& configured)
-    : environment_(environment),
-      self_(environment.identity.public_key()),
-      seats_(seats),
-      exchange_(environment, seats) {
+RosterChanges::RosterChanges(const ChangingNode& node, const Roster& configured)
+    : node_(node), self_(node.identity.public_key()), seats_(node.seats), exchange_(node) {
   // The file shows that the node has switched before the restart.
-  if (HasApproved(self_, seats.present(), configured)) seats.Switch();
+  if (HasApproved(self_, seats_.present(), configured)) seats_.Switch();
   exchange_.Resume();
 }
 
 absl::StatusOr<RosterStatus> RosterChanges::Adopt(const Roster& roster) {
   std::lock_guard lock(mutex_);
   // As at a start with this roster, a closing one makes room.
-  if (const std::vector<Seats::Served> served = seats_.Serving();
+  if (const std::vector<ServedRoster> served = seats_.View();
       served.size() == 2 && served[0].closing && served[1].roster.epoch() < roster.epoch() &&
-      roster.FindKey(self_) && served[0].seat->Status().awaited_open == 0) {
+      roster.FindKey(self_) && served[0].status.awaited_open == 0) {
     const absl::Status retired = seats_.Retire(/*now=*/true, /*anyway=*/true).status();
     if (!retired.ok()) return retired;
   }
@@ -73,7 +65,7 @@ absl::StatusOr<RosterStatus> RosterChanges::Adopt(const Roster& roster) {
 }
 
 NoticePtr RosterChanges::About(NoticeKind kind, const PublicKey& author, const Roster& base) const {
-  NoticePtr notice = environment_.notices->Find({kind, author, base.cluster_id()});
+  NoticePtr notice = node_.notices.Find({kind, author, base.cluster_id()});
   return notice && notice->roster ? notice : nullptr;
 }
 
@@ -88,8 +80,8 @@ RosterProposal RosterChanges::Report(const Roster& base, const Roster& next) con
                         .epoch = next.epoch(),
                         .line = EncodeRosterLine(next),
                         .changes = RosterDifferences(base, next),
+                        .warnings = NewcomerWarnings(base, next),
                         .approvals_needed = base.quorum(),
-                        .approved = HasApproved(self_, base, next),
                         .removes_this_node = !next.FindKey(self_)};
   for (const RosterNode& node : base.nodes()) {
     const NoticePtr proposal = About(NoticeKind::kProposal, node.key, base);
@@ -98,42 +90,58 @@ RosterProposal RosterChanges::Report(const Roster& base, const Roster& next) con
     }
     if (HasApproved(node.key, base, next)) report.approvals.push_back(node.name);
   }
-  ReportObstacles(base, next, report);
+  ReportProgress(base, next, report);
   return report;
 }
 
-void RosterChanges::ReportObstacles(const Roster& base, const Roster& next,
-                                    RosterProposal& report) const {
-  report.members_needed = next.n() - next.f();
-  std::optional<NodeStatus> of_base, of_next;
-  for (const Seats::Served& one : seats_.Serving()) {
-    if (one.roster.cluster_id() == base.cluster_id()) of_base = one.seat->Status();
-    if (one.roster.cluster_id() == next.cluster_id()) of_next = one.seat->Status();
-  }
-  if (!of_base) return;  // retired in this moment
+void RosterChanges::ReportProgress(const Roster& base, const Roster& next,
+                                   RosterProposal& report) const {
+  report.members_needed = next.needed_voters();
+  const std::vector<ServedRoster> served = seats_.View();
+  const ServedRoster *of_base = FindServed(served, base), *of_next = FindServed(served, next);
+  // A notice alone never adopts a roster, because a stolen key can sign one.
+  report.approved =
+      HasApproved(self_, base, next) && (report.removes_this_node || of_next != nullptr);
+  if (of_base == nullptr) return;  // retired in this moment
   std::vector<std::string> missing;
   for (const RosterNode& node : next.nodes()) {
-    if (of_next && SeatReaches(*of_next, node.name)) continue;
+    if (of_next != nullptr && Reaches(*of_next, node.key)) continue;
     // The link of an approving member follows soon. Only the new roster's seat sees a new member.
-    const std::optional<NodeIndex> known = base.FindKey(node.key);
-    const bool is_expected =
-        known ? HasApproved(node.key, base, next) && SeatReaches(*of_base, base.node(*known).name)
-              : !of_next;
+    const bool is_expected = base.FindKey(node.key)
+                                 ? HasApproved(node.key, base, next) && Reaches(*of_base, node.key)
+                                 : of_next == nullptr;
     if (!is_expected) missing.push_back(node.name);
   }
   if (std::ssize(missing) > next.f()) report.missing_members = std::move(missing);
-  report.needs_retire = of_next && HasQuorum(*of_next) && !HasQuorum(*of_base) &&
-                        CountSupporters(base, next, *of_next) < base.quorum();
+  if (!HasQuorum(of_base->status)) report.refusal = RefusalBecauseOf(report);
+  if (of_next == nullptr || of_next == of_base) return;
+  const Transition change = TransitionOf(*of_base, *of_next);
+  report.needs_retire =
+      HasQuorum(of_next->status) && !HasQuorum(of_base->status) && !change.IsAccepted();
+  if (report.approved) report.awaited_members = change.AwaitedNewcomers();
 }
 
-int RosterChanges::CountSupporters(const Roster& old, const Roster& next,
-                                   const NodeStatus& of_next) const {
-  return static_cast<int>(std::ranges::count_if(old.nodes(), [&](const RosterNode& node) {
-    const std::optional<NodeIndex> stays = next.FindKey(node.key);
-    const bool serves = stays && (SeatReaches(of_next, next.node(*stays).name) ||
-                                  !of_next.members[stays->value].not_voting_because.empty());
-    return serves || HasApproved(node.key, old, next);
-  }));
+// A question would pay a model, and then wait for members that have retired the roster.
+std::string RosterChanges::RefusalBecauseOf(const RosterProposal& proposal) const {
+  const bool follows = proposal.approved && !proposal.removes_this_node;
+  if (follows || !proposal.HasQuorum()) return "";
+  // Its approval would not help, and the missing quorum names the remedy.
+  if (seats_.Standing().Outdates(proposal)) return "";
+  if (proposal.removes_this_node) return RemovalInWords(proposal);
+  return Concat("the council has moved to epoch ", proposal.epoch,
+                "; to follow, run 'decentctl roster approve ", proposal.id, "'");
+}
+
+Transition RosterChanges::TransitionOf(const ServedRoster& old, const ServedRoster& next) const {
+  Transition change{old, next};
+  for (NodeIndex member{0}; member.value < old.roster.n(); ++member.value) {
+    const PublicKey& key = old.roster.node(member).key;
+    if (HasApproved(key, old.roster, next.roster)) change.approved.Add(member);
+    if (node_.notices.Find({NoticeKind::kSwitched, key, next.roster.cluster_id()})) {
+      change.switched.Add(member);
+    }
+  }
+  return change;
 }
 
 std::vector<RosterProposal> RosterChanges::Proposals() const {
@@ -164,7 +172,7 @@ absl::StatusOr<RosterProposal> RosterChanges::Propose(const std::string& line,
   if (!IsRosterCode(base, present.cluster_id())) {
     return absl::FailedPreconditionError(
         Concat("the proposal changes another roster than the node's ", Named(present),
-               "; repeat the command, or put this roster into ", environment_.config.roster));
+               "; repeat the command, or put this roster into ", node_.roster_file));
   }
   absl::StatusOr<Roster> next = StorableRoster(line);
   if (next.ok()) next = Following(present, *next);
@@ -172,7 +180,7 @@ absl::StatusOr<RosterProposal> RosterChanges::Propose(const std::string& line,
   const absl::Status status =
       exchange_.Publish(NoticeKind::kProposal, present.cluster_id(), EncodeRosterLine(*next));
   if (!status.ok()) return status;
-  environment_.logger->info("proposed {}", Named(*next));
+  node_.logger.info("proposed {}", Named(*next));
   Step();
   return Report(present, *next);
 }
@@ -205,27 +213,26 @@ absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
 
 absl::Status RosterChanges::CheckFirstOfEpoch(const Roster& next, const Roster& present) const {
   // The first quorum of an epoch is its only one, so the other members may follow it.
-  const bool has_won =
-      std::cmp_greater_equal(Report(present, next).approvals.size(), present.quorum());
-  std::vector<RosterStatus> chosen = seats_.Status().rosters;
+  const bool has_won = Report(present, next).HasQuorum();
+  std::vector<Roster> chosen;
+  for (const SeatRecord& record : seats_.Records()) chosen.push_back(record.roster);
   if (const NoticePtr own = About(NoticeKind::kApproval, self_, present)) {
-    chosen.emplace_back().epoch = own->roster->epoch();
-    chosen.back().cluster_id = own->roster->cluster_id();
+    chosen.push_back(*own->roster);
   }
-  for (const RosterStatus& one : chosen) {
-    if (one.epoch < next.epoch() || one.cluster_id == next.cluster_id()) continue;
-    if (one.epoch == next.epoch() && has_won) continue;
+  for (const Roster& one : chosen) {
+    if (one.epoch() < next.epoch() || one.cluster_id() == next.cluster_id()) continue;
+    if (one.epoch() == next.epoch() && has_won) continue;
     return absl::FailedPreconditionError(
-        Concat("this node has already approved ", RosterCode(one.cluster_id), " for epoch ",
-               one.epoch, ". If that roster finds no quorum, propose the change with --epoch ",
-               one.epoch + uint64_t{1}));
+        Concat("this node has already approved ", RosterCode(one.cluster_id()), " for epoch ",
+               one.epoch(), ". If that roster finds no quorum, propose the change with --epoch ",
+               one.epoch() + uint64_t{1}));
   }
   return absl::OkStatus();
 }
 
 // A node serves at most two rosters. Active ones of `roster adopt` are left to the operator.
 absl::Status RosterChanges::MakeRoom(const Roster& next, const Roster& present) {
-  const std::vector<Seats::Served> served = seats_.Serving();
+  const std::vector<ServedRoster> served = seats_.View();
   if (served.size() < 2 || served[1].roster.cluster_id() == next.cluster_id()) {
     return absl::OkStatus();
   }
@@ -234,8 +241,7 @@ absl::Status RosterChanges::MakeRoom(const Roster& next, const Roster& present) 
   if (served[0].roster.cluster_id() == present.cluster_id()) return seats_.AbandonNewest();
   // A handover would wait for a quorum that may have moved on. Without one, as after a restored
   // backup, the roster would be closing for its longest_lifetime.
-  if (served[0].seat->Status().awaited_open == 0 &&
-      (!hands_over || !HasQuorum(served[1].seat->Status()))) {
+  if (served[0].status.awaited_open == 0 && (!hands_over || !HasQuorum(served[1].status))) {
     return seats_.Retire(/*now=*/true, /*anyway=*/true).status();
   }
   return absl::ResourceExhaustedError(
@@ -248,36 +254,38 @@ absl::StatusOr<RosterProposal> RosterChanges::Approve(const std::string& id_or_l
   std::lock_guard lock(mutex_);
   Step();
   const Roster present = seats_.present();
-  absl::StatusOr<Roster> next = Lookup(id_or_line, present);
-  if (next.ok() && next->cluster_id() == present.cluster_id()) {
+  const absl::StatusOr<Roster> named = Lookup(id_or_line, present);
+  if (!named.ok()) return named.status();
+  if (named->cluster_id() == present.cluster_id()) {
     RosterProposal done = Report(present, present);
     done.approved = true;
     done.approvals_needed = 0;
     return done;
   }
-  if (next.ok()) next = Following(present, *next);
-  absl::Status status = next.status();
-  if (status.ok()) status = CheckFirstOfEpoch(*next, present);
-  if (status.ok()) status = MakeRoom(*next, present);
-  // The seat comes first. A notice alone never adopts a roster, because a stolen key can sign one.
-  if (status.ok() && next->FindKey(self_) &&
-      seats_.Serving().back().roster.cluster_id() != next->cluster_id()) {
-    status = seats_.Adopt(*next).status();
+  const absl::StatusOr<Roster> next = Following(present, *named);
+  if (!next.ok()) return next.status();
+  if (absl::Status first = CheckFirstOfEpoch(*next, present); !first.ok()) return first;
+  if (absl::Status room = MakeRoom(*next, present); !room.ok()) return room;
+  const bool needs_seat = next->FindKey(self_) && FindServed(seats_.View(), *next) == nullptr;
+  const absl::Status fits = needs_seat ? CheckRoomFor(seats_.Records(), *next) : absl::OkStatus();
+  if (!fits.ok()) return fits;
+  // After a crash, a seat without its notice would look like one of `roster adopt`, and block each
+  // later approval. A notice without its seat only needs this command again.
+  const absl::Status published =
+      exchange_.Publish(NoticeKind::kApproval, present.cluster_id(), EncodeRosterLine(*next));
+  if (!published.ok()) return published;
+  if (needs_seat) {
+    if (absl::Status adopted = seats_.Adopt(*next).status(); !adopted.ok()) return adopted;
   }
-  if (status.ok()) {
-    status =
-        exchange_.Publish(NoticeKind::kApproval, present.cluster_id(), EncodeRosterLine(*next));
-  }
-  if (!status.ok()) return status;
-  environment_.logger->info("approved {}", Named(*next));
+  node_.logger.info("approved {}", Named(*next));
   Step();
   return Report(present, *next);
 }
 
 absl::Status RosterChanges::SetAddresses(const std::vector<std::string>& addresses) {
   std::lock_guard lock(mutex_);
-  RosterNode node;
-  node.name = environment_.config.name;
+  const Roster present = seats_.present();
+  RosterNode node = present.node(*present.FindKey(self_));
   node.addresses = addresses;
   absl::Status status = CheckNodeFields(node);
   if (status.ok()) status = exchange_.MoveSelf(addresses);
@@ -291,22 +299,27 @@ void RosterChanges::Maintain() {
 }
 
 void RosterChanges::Step() {
-  const int64_t now = Driver::Clock().monotonic_ms;
+  const int64_t now = seats_.Clock().monotonic_ms;
   if (now >= next_attempt_ms_) Advance(now);
   exchange_.Step(now);
-  seats_.RejectQuestions(CheckNotLeftBehind());
-  ReportWaiting();
+  const std::vector<RosterProposal> proposals = Proposals();
+  const auto refusing = std::ranges::find_if(
+      proposals, [](const RosterProposal& one) { return !one.refusal.empty(); });
+  seats_.RejectQuestions(refusing == proposals.end()
+                             ? absl::OkStatus()
+                             : absl::FailedPreconditionError(refusing->refusal));
+  ReportWaiting(proposals);
 }
 
-void RosterChanges::ReportWaiting() {
+void RosterChanges::ReportWaiting(const std::vector<RosterProposal>& proposals) {
   std::set<std::string> waiting;
-  for (const RosterProposal& one : Proposals()) {
-    if (one.approved) continue;
+  for (const RosterProposal& one : proposals) {
+    if (one.approved || one.HasRemovedThisNode()) continue;
     waiting.insert(one.id);
     if (waiting_.contains(one.id)) continue;
     // A member that keeps changing its proposal uses only its own share of the log.
     const std::string member = one.proposers.empty() ? "" : one.proposers.front();
-    Log(*environment_.logger, spdlog::level::warn, {"proposal", member, ""},
+    Log(node_.logger, spdlog::level::warn, {"proposal", member, ""},
         Concat("the proposal ", one.id, " for epoch ", one.epoch,
                " waits for this node's operator; 'decentctl status' shows its changes"));
   }
@@ -314,72 +327,28 @@ void RosterChanges::ReportWaiting() {
   waiting_count_ = waiting_.size();
 }
 
-// A question would pay a model, and then wait for members that have retired the roster.
-absl::Status RosterChanges::CheckNotLeftBehind() const {
-  for (const RosterProposal& one : Proposals()) {
-    const bool follows = one.approved && !one.removes_this_node;
-    if (follows || std::cmp_less(one.approvals.size(), one.approvals_needed) ||
-        HasQuorum(seats_.Status())) {
-      continue;
-    }
-    // Its approval would not help, and the missing quorum names the remedy.
-    if (RosterStandingOf(seats_.Status(), seats_.Peers()).Outdates(one)) continue;
-    return absl::FailedPreconditionError(
-        one.removes_this_node
-            ? Concat("the council has removed this node in epoch ", one.epoch, "; ask a member")
-            : Concat("the council has moved to epoch ", one.epoch,
-                     "; to follow, run 'decentctl roster approve ", one.id, "'"));
-  }
-  return absl::OkStatus();
-}
-
 void RosterChanges::Advance(int64_t monotonic_ms) {
-  const std::vector<Seats::Served> served = seats_.Serving();
+  const std::vector<ServedRoster> served = seats_.View();
   if (served.size() < 2 || !HasApproved(self_, served[0].roster, served[1].roster)) {
     handover_ = {};
     return;
   }
-  const Roster &old = served[0].roster, &next = served[1].roster;
-  const NodeStatus of_old = served[0].seat->Status();
-  const NodeStatus of_next = served[1].seat->Status();
-  const auto has_switched = [&](const PublicKey& member) {
-    return environment_.notices->Find({NoticeKind::kSwitched, member, next.cluster_id()}) !=
-           nullptr;
-  };
-  Handover::Facts facts{.switched = seats_.present().cluster_id() == next.cluster_id(),
-                        .closing = served[0].closing,
-                        .new_has_quorum = HasQuorum(of_next),
-                        .old_has_quorum = HasQuorum(of_old),
-                        .all_switched = true,
-                        .open_rounds = of_old.awaited_open,
-                        .ended_rounds = of_old.awaited_ended};
-  // Two quorums of the old roster share an honest member, so an epoch has only one roster.
-  const int supporters = CountSupporters(old, next, of_next);
-  int voters = of_next.reachable;
-  for (const RosterNode& node : old.nodes()) {
-    const std::optional<NodeIndex> stays = next.FindKey(node.key);
-    const bool reached = stays && SeatReaches(of_next, next.node(*stays).name);
-    // A new link has not yet carried the node's report.
-    if (reached && !of_old.members[old.FindKey(node.key)->value].not_voting_because.empty())
-      --voters;
-    if (stays && !has_switched(node.key)) facts.all_switched = false;
-  }
-  // A council that can decide does not move to a roster that cannot.
-  facts.accepted = supporters >= old.quorum() &&
-                   (voters >= of_next.n - of_next.f || of_old.reachable < of_old.n - of_old.f);
-
+  const Transition change = TransitionOf(served[0], served[1]);
+  const Roster &old = change.old.roster, &next = change.next.roster;
   absl::Status status;
-  if (facts.closing && facts.open_rounds == 0 && !has_switched(self_)) {
+  if (change.old.closing && change.old.status.awaited_open == 0 &&
+      !change.switched.Has(*old.FindKey(self_))) {
     status = exchange_.Publish(NoticeKind::kSwitched, next.cluster_id(), "");
   }
-  const Handover::Step step = handover_.Next(facts, monotonic_ms);
+  const bool has_switched = seats_.present().cluster_id() == next.cluster_id();
+  const Handover::Step step = handover_.Next(change, has_switched, monotonic_ms);
   if (step == Handover::Step::kSwitch) {
     seats_.Switch();
   } else if (step != Handover::Step::kWait) {
     status = seats_.Retire(/*now=*/step == Handover::Step::kEnd, /*anyway=*/true).status();
   }
   if (status.ok()) return;
-  environment_.logger->warn("cannot retire {}: {}", Named(old), MessageOf(status));
+  node_.logger.warn("cannot retire {}: {}", Named(old), MessageOf(status));
   next_attempt_ms_ = monotonic_ms + kRetryHandoverMs;
 }
 

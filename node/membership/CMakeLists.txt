@@ -1,0 +1,1 @@
+decentd_library(membership DEPS config council log runtime storage spdlog::spdlog)
