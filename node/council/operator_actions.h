@@ -45,6 +45,9 @@ struct OperatorActions {
   // Fetches some of the finished rounds that the node lacks. FAILED_PRECONDITION if the peer fails.
   std::function<absl::StatusOr<RecoveryStep>(const std::string& peer, const std::string& cursor)>
       recover_rounds{};
+  // The same from a backup or a former data directory.
+  std::function<absl::StatusOr<RecoveryStep>(const std::string& folder, const std::string& cursor)>
+      recover_from_folder{};
 };
 
 // The operator's socket in this data directory. INVALID_ARGUMENT if its path is too long for a

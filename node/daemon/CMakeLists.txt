@@ -10,6 +10,7 @@ decentd_library(daemon
     draft_relay.cc
     fetched_proofs.cc
     file_limit.cc
+    folder_recovery.cc
     history_keeper.cc
     logging.cc
     members_record.cc

@@ -8,6 +8,7 @@
 #include "node/base/text/text.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/backup_files.h"
+#include "node/daemon/folder_recovery.h"
 #include "node/daemon/logging.h"
 #include "node/daemon/round_recovery.h"
 #include "node/daemon/spending_setup.h"
@@ -77,6 +78,8 @@ OperatorActions MakeOperatorActions(const SeatEnvironment& environment,
   actions.reload = std::bind_front(&Reloader::Reload, &reloader);
   actions.recover_rounds = std::bind_front(&RoundRecovery::RunStep,
                                            std::make_shared<RoundRecovery>(environment, seats));
+  actions.recover_from_folder =
+      std::bind_front(&RecoverFromFolder, std::cref(environment), std::ref(seats));
   return actions;
 }
 

@@ -72,8 +72,11 @@ absl::StatusOr<Json> OpenRoundsOfKey(const ApiAccess& access, const std::string&
 }
 
 absl::StatusOr<Json> RecoveryStepJson(const OperatorActions& actions, const Json& body) {
+  const std::string cursor = body.value("cursor", "");
   const absl::StatusOr<RecoveryStep> step =
-      actions.recover_rounds(body.at("peer").get<std::string>(), body.value("cursor", ""));
+      body.contains("folder")
+          ? actions.recover_from_folder(body.at("folder").get<std::string>(), cursor)
+          : actions.recover_rounds(body.at("peer").get<std::string>(), cursor);
   if (!step.ok()) return step.status();
   return Json{{"recovered", step->recovered},
               {"rejected", step->rejected},

@@ -157,10 +157,11 @@ absl::StatusOr<Compaction> OperatorClient::Compact() const {
                     TextAt(*reply, {"retention_error"})};
 }
 
-absl::StatusOr<RecoveryStep> OperatorClient::RecoverRounds(const std::string& peer,
+absl::StatusOr<RecoveryStep> OperatorClient::RecoverRounds(const std::string& source,
                                                            const std::string& cursor) const {
+  const char* kind = source.starts_with('/') ? "folder" : "peer";  // a name has no slash
   const auto reply = CallNode(address_, "POST", "/admin/rounds/recover",
-                              {{"peer", peer}, {"cursor", cursor}}, absl::InfiniteDuration());
+                              {{kind, source}, {"cursor", cursor}}, absl::InfiniteDuration());
   if (!reply.ok()) return reply.status();
   return RecoveryStep{CountAt(*reply, {"recovered"}).value_or(0), CountAt(*reply, {"rejected"}).value_or(0),
                       TextAt(*reply, {"rejection"}), TextAt(*reply, {"cursor"})};

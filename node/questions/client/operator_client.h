@@ -46,7 +46,8 @@ class OperatorClient {
   absl::StatusOr<RosterProposal> ApproveRoster(const std::string& id_or_line) const;
   absl::Status SetAddresses(const std::vector<std::string>& addresses) const;
   absl::Status Reload(std::vector<std::string>* needs_restart = nullptr) const;
-  absl::StatusOr<RecoveryStep> RecoverRounds(const std::string& peer, const std::string& cursor) const;
+  // `source`: a peer's name, or the absolute path of a folder.
+  absl::StatusOr<RecoveryStep> RecoverRounds(const std::string& source, const std::string& cursor) const;
 
  private:
   OperatorClient(std::string data_directory, const std::string& socket);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <filesystem>
 #include <functional>
 #include <future>
 #include <memory>
@@ -21,11 +22,12 @@ namespace {
 
 struct RecoverArguments : NodeFiles {
   std::vector<std::string> from{};
+  std::string folder{};
   int wait_seconds = 15;
   bool json = false;
 };
 
-// The progress through one peer's list of rounds.
+// The progress through the rounds of one peer or folder.
 struct RecoverySource {
   std::string name;
   std::string cursor{};
@@ -64,6 +66,7 @@ absl::StatusOr<std::vector<PeerInfo>> AwaitRecoveryLinks(const OperatorClient& n
   const absl::Time deadline = absl::Now() + absl::Seconds(arguments.wait_seconds);
   for (;; absl::SleepFor(absl::Milliseconds(200))) {
     absl::StatusOr<std::vector<PeerInfo>> peers = PeersToRecoverFrom(node, arguments.from);
+    if (peers.ok() && !arguments.folder.empty()) return std::vector<PeerInfo>();
     const bool waits = peers.ok() ? !std::ranges::all_of(*peers, &PeerInfo::linked)
                                   : absl::IsUnavailable(peers.status());
     if (!waits || absl::Now() >= deadline) return peers;
@@ -120,8 +123,8 @@ absl::Status RecoverFromAll(const OperatorClient& node, std::vector<RecoverySour
   return status;
 }
 
-ExitCode ReportRecovery(const std::vector<RecoverySource>& sources, bool json,
-                        const Context& context) {
+// Returns false if no source has sent all its rounds.
+bool ReportRecovery(const std::vector<RecoverySource>& sources, bool json, const Context& context) {
   uint64_t recovered = 0;
   std::vector<std::string> read;
   nlohmann::ordered_json peers = nlohmann::ordered_json::array();
@@ -147,39 +150,52 @@ ExitCode ReportRecovery(const std::vector<RecoverySource>& sources, bool json,
     if (!read.empty()) context.out << " Read the whole list of " << Join(read, ", ") << ".";
     context.out << "\n";
   }
-  if (complete || !read.empty()) return ExitCode::kOk;
-  return context.Fail(
-      ExitCode::kUnreachable,
-      "no peer has sent all its rounds; check 'decentctl peers', and repeat the command");
+  return complete || !read.empty();
 }
 
 ExitCode RunRecover(const RecoverArguments& arguments, const Context& context) {
   const auto node = ConnectToNode(arguments);
-  const auto peers = node.ok() ? AwaitRecoveryLinks(*node, arguments) : node.status();
+  if (!node.ok()) return FailOfNode(node.status(), context);
+  const auto peers = AwaitRecoveryLinks(*node, arguments);
   if (!peers.ok()) return FailOfNode(peers.status(), context);
   std::vector<RecoverySource> sources;
   for (const PeerInfo& peer : *peers) sources.push_back({peer.name});
+  if (!arguments.folder.empty()) sources.push_back({std::filesystem::absolute(arguments.folder)});
   const absl::Status status = RecoverFromAll(*node, sources, context);
   if (!status.ok()) return FailOfNode(status, context);
-  return ReportRecovery(sources, arguments.json, context);
+  if (ReportRecovery(sources, arguments.json, context)) return ExitCode::kOk;
+  if (!arguments.folder.empty()) {
+    return context.Fail(ExitCode::kError, "the node has not read all rounds of the folder");
+  }
+  return context.Fail(
+      ExitCode::kUnreachable,
+      "no peer has sent all its rounds; check 'decentctl peers', and repeat the command");
 }
 
 }  // namespace
 
 void AddRecoverCommand(CLI::App& rounds, Context& context) {
   const auto arguments = std::make_shared<RecoverArguments>();
-  CLI::App* command =
-      rounds.add_subcommand("recover", "Fetch the rounds that a running node lacks from its peers");
+  CLI::App* command = rounds.add_subcommand(
+      "recover", "Fetch the rounds that a running node lacks from its peers or a backup");
   AddNodeFiles(command, *arguments);
-  command->add_option("--from", arguments->from, "Ask only these members (default: all)")
-      ->type_name("NAME")
-      ->delimiter(',');
+  CLI::Option* from =
+      command->add_option("--from", arguments->from, "Ask only these members (default: all)")
+          ->type_name("NAME")
+          ->delimiter(',');
+  command
+      ->add_option("--from-folder", arguments->folder,
+                   "Read a backup or a former data directory of this node instead. Only these have "
+                   "its local rounds")
+      ->check(CLI::ExistingDirectory)
+      ->excludes(from);
   command
       ->add_option("--wait", arguments->wait_seconds, "Seconds to wait for the node and its links")
       ->capture_default_str()
       ->check(CLI::Range(0, 86'400));
   AddJsonFlag(command, arguments->json);
   SetExamples(command, {"decentctl rounds recover --dir alice",
+                        "decentctl rounds recover --dir alice --from-folder /backups/alice",
                         "decentctl rounds recover --dir /etc/decentd --from hub --json"});
   SetAction(command, context, [arguments, &context] { return RunRecover(*arguments, context); });
 }
