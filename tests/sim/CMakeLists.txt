@@ -47,8 +47,12 @@ decentd_library(sim_history DEPS sim
   SOURCES history/audits.cc history/forger.cc history/machine.cc history/oracle.cc history/run.cc
           history/site.cc)
 
+decentd_library(sim_changes DEPS sim membership
+  SOURCES changes/machine.cc changes/oracle.cc changes/run.cc changes/saboteur.cc changes/script.cc
+          changes/seat.cc changes/site.cc)
+
 add_library(sim_main OBJECT main.cc)
-target_link_libraries(sim_main PUBLIC sim_history CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_link_libraries(sim_main PUBLIC sim_changes sim_history CLI11::CLI11 nlohmann_json::nlohmann_json)
 add_executable(simulate)
 target_link_libraries(simulate PRIVATE sim_main)
 
@@ -77,13 +81,17 @@ add_test(NAME sim_history_test COMMAND simulate --focus history --seeds 40)
 add_test(NAME sim_history_crashes_test COMMAND simulate --focus history --each-write --seed 1)
 set_tests_properties(sim_history_test sim_history_crashes_test PROPERTIES LABELS sim TIMEOUT 600)
 
+add_test(NAME sim_changes_test COMMAND simulate --focus changes --seeds 1000)
+set_tests_properties(sim_changes_test PROPERTIES LABELS sim TIMEOUT 1200)
+
 # For CI, and for tests/run without options. The quick build's simulator is slow, so they have few seeds.
 add_test(NAME sim_brief_swarm_test COMMAND simulate --first-seed 201 --seeds 30)
 add_test(NAME sim_brief_choice_test COMMAND simulate --focus choice --first-seed 201 --seeds 10)
 add_test(NAME sim_brief_cancel_test COMMAND simulate --focus cancel --first-seed 201 --seeds 10)
 add_test(NAME sim_brief_money_test COMMAND simulate --focus money --nodes 4 --first-seed 201 --seeds 15)
 add_test(NAME sim_brief_history_test COMMAND simulate --focus history --first-seed 201 --seeds 4)
-foreach(focus swarm choice cancel money history)
+add_test(NAME sim_brief_changes_test COMMAND simulate --focus changes --first-seed 201 --seeds 12)
+foreach(focus swarm choice cancel money history changes)
   set_tests_properties(sim_brief_${focus}_test PROPERTIES LABELS sim TIMEOUT 600 COST 100)
 endforeach()
 
@@ -113,7 +121,7 @@ decentd_library(sim_unoptimised SOURCES ${sim_sources} DEPS runtime)
 target_compile_options(sim_unoptimised PRIVATE -O0)
 add_executable(simulate_unoptimised main.cc)
 target_compile_options(simulate_unoptimised PRIVATE -O0)
-target_link_libraries(simulate_unoptimised PRIVATE sim_unoptimised sim_history CLI11::CLI11
+target_link_libraries(simulate_unoptimised PRIVATE sim_unoptimised sim_changes sim_history CLI11::CLI11
                       nlohmann_json::nlohmann_json)
 add_test(NAME sim_same_run_test
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test.py
@@ -139,7 +147,8 @@ set_tests_properties(sim_bugs_apply_test PROPERTIES LABELS "unit;sim")
 add_dependencies(short_tests simulate golden_runs)
 decentd_release_tests(sim_swarm_test sim_large_test sim_largest_test sim_growth_test sim_soak_test
                       sim_same_run_test sim_golden_unoptimised_test sim_history_crashes_test
-                      sim_choice_test sim_cancel_test sim_money_test sim_history_test)
+                      sim_choice_test sim_cancel_test sim_money_test sim_history_test
+                      sim_changes_test)
 
 add_subdirectory(explore)
 

@@ -52,6 +52,13 @@ Cluster::Cluster(const Plan& plan, SignatureCounts* counts)
   roster_ = std::make_unique<const Roster>(plan.epoch, std::move(nodes), plan.parameters);
 }
 
+Cluster::Cluster(const Roster& roster)
+    : scheme_(&StandInScheme()),
+      client_(StandInSigner(0xFFFF)),
+      roster_(std::make_unique<const Roster>(roster)) {
+  for (const RosterNode& node : roster.nodes()) signers_.push_back(StandInSigner(node.key));
+}
+
 std::vector<std::string> Cluster::NamesOf(const std::vector<int>& nodes) const {
   std::vector<std::string> names;
   for (const int node : nodes) names.push_back(roster_->node(Index(node)).name);

@@ -24,6 +24,8 @@ class Cluster {
   Cluster(const Plan& plan, NodeIndex only_voter) : Cluster(plan) {
     roster_ = std::make_unique<const Roster>(roster_->Twin(only_voter));
   }
+  // The nodes make stand-in signatures for the keys of this roster.
+  explicit Cluster(const Roster& roster);
 
   const Roster& roster() const { return *roster_; }
   const SignatureScheme& scheme() const { return *scheme_; }

@@ -79,11 +79,11 @@ class NoLocalRounds final : public Checker {
 
 }  // namespace
 
-SimTwin::SimTwin(const Plan& plan, NodeIndex member, Scheduler& scheduler, Random random)
-    : cluster_(plan, member),
-      models_(plan.models, member, random.Fork(1)),
+SimTwin::SimTwin(Cluster twin, const Plan& plan, Scheduler& scheduler, Random random)
+    : cluster_(std::move(twin)),
+      models_(plan.models, *cluster_.roster().only_voter(), random.Fork(1)),
       node_(cluster_, scheduler, *this, models_,
-            {member, plan.longest_sync_ms, random.Fork(2), {}}) {
+            {*cluster_.roster().only_voter(), plan.longest_sync_ms, random.Fork(2), {}}) {
   Require(node_.Start().ok(), "a twin starts");
 }
 

@@ -16,7 +16,10 @@ namespace decentd::sim {
 class SimTwin final : private Node::Outside {
  public:
   // REQUIRES: the member is a worker, and the roster has the newest version.
-  SimTwin(const Plan& plan, NodeIndex member, Scheduler& scheduler, Random random);
+  SimTwin(const Plan& plan, NodeIndex member, Scheduler& scheduler, Random random)
+      : SimTwin(Cluster(plan, member), plan, scheduler, random) {}
+  // `twin`: has the roster of a twin. Only the plan's models and disks count.
+  SimTwin(Cluster twin, const Plan& plan, Scheduler& scheduler, Random random);
 
   // Submits a new question, and returns its signed query. `judged`: the member scores its answer.
   Envelope Ask(bool judged);

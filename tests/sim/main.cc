@@ -14,6 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/sim/adversaries.h"
+#include "tests/sim/changes/run.h"
 #include "tests/sim/coverage.h"
 #include "tests/sim/history/run.h"
 #include "tests/sim/swarm.h"
@@ -33,8 +34,21 @@ struct Arguments {
   int threads = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
 
   bool history() const { return changes.focus == "history"; }
-  Result RunHistory(uint64_t of, std::ostream* text) const {
-    return each_write ? RunHistoryWithEachCrash(of, text) : sim::RunHistory(of, changes.n, text);
+  bool rosters() const { return changes.focus == "changes"; }
+  // These runs have no plan.
+  bool own_world() const { return history() || rosters(); }
+  Result RunOwnWorld(uint64_t of, std::ostream* text) const {
+    if (rosters()) return RunChanges(of, changes.n, text);
+    return each_write ? RunHistoryWithEachCrash(of, text) : RunHistory(of, changes.n, text);
+  }
+  // Those that a swarm must reach.
+  const std::vector<std::string>& Branches() const {
+    if (rosters()) return ChangeBranches();
+    return history() ? HistoryBranches() : ExpectedBranches();
+  }
+  bool EnoughForCoverage(uint64_t runs) const {
+    if (rosters()) return runs >= 400;
+    return history() ? runs >= 40 && !each_write : runs >= 1000 && changes.focus.empty();
   }
 };
 
@@ -44,7 +58,7 @@ double SecondsSince(std::chrono::steady_clock::time_point start) {
 
 Result Replay(Arguments& arguments) {
   std::ostream* const text = arguments.trace ? &std::cout : nullptr;
-  if (arguments.history()) return arguments.RunHistory(*arguments.seed, text);
+  if (arguments.own_world()) return arguments.RunOwnWorld(*arguments.seed, text);
   arguments.changes.without.insert(arguments.without.begin(), arguments.without.end());
   const Plan plan = MakePlan(*arguments.seed, arguments.changes);
   std::cout << plan.Describe();
@@ -77,7 +91,7 @@ void PrintFailure(const Result& result, const Arguments& arguments) {
   const Violation& v = result.violations.front();
   std::cout << "\nseed " << result.seed << " violates: " << v.claim << "\n  at " << v.at_ms
             << " ms: " << v.text << "\n";
-  if (arguments.history()) {
+  if (arguments.own_world()) {
     std::cout << "replay: " << ReplayLine(result.seed, arguments.changes)
               << (arguments.each_write ? " --each-write" : "") << std::endl;
     return;
@@ -106,7 +120,7 @@ int Swarm(const Arguments& arguments) {
            });
   };
   const auto run = [&](uint64_t seed) -> std::optional<Result> {
-    if (arguments.history()) return arguments.RunHistory(seed, nullptr);
+    if (arguments.own_world()) return arguments.RunOwnWorld(seed, nullptr);
     const Plan plan = MakePlan(seed, arguments.changes);
     return wanted(plan) ? std::optional(RunPlan(plan)) : std::nullopt;
   };
@@ -134,11 +148,10 @@ int Swarm(const Arguments& arguments) {
   const double seconds = SecondsSince(start);
 
   std::vector<std::string> missed;
-  for (const std::string& branch : arguments.history() ? HistoryBranches() : ExpectedBranches()) {
+  for (const std::string& branch : arguments.Branches()) {
     if (!reached.contains(branch)) missed.push_back(branch);
   }
-  const bool enough = arguments.history() ? runs >= 40 && !arguments.each_write
-                                          : runs >= 1000 && arguments.changes.focus.empty();
+  const bool enough = arguments.EnoughForCoverage(runs);
   const bool judge_coverage = !arguments.no_coverage && failures.empty() && enough;
   if (arguments.json) {
     nlohmann::json out = {{"runs", runs},       {"rounds", rounds}, {"steps", steps},
@@ -183,9 +196,10 @@ int Main(int argc, char** argv) {
                  "paths: members without a direct link; choice: clients choose the members; "
                  "council: both rules, with separate roles and noisy claims; "
                  "money: budgets and a removed member; "
-                 "cancel: askers cancel; history: logs, witnesses and audits")
+                 "cancel: askers cancel; history: logs, witnesses and audits; "
+                 "changes: operators change the roster")
       ->check(CLI::IsMember(
-          {"parts", "models", "paths", "choice", "council", "cancel", "money", "history"}));
+          {"parts", "models", "paths", "choice", "council", "cancel", "money", "history", "changes"}));
   app.add_flag("--each-write", arguments.each_write,
                "with --focus history: repeat a short run, with a crash at each write in turn");
   app.add_option("--without", arguments.without, "with --seed: parts of its plan to leave out")

@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "node/core/check.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/gossip/exchange.h"
 #include "node/runtime/pace.h"
@@ -70,7 +71,7 @@ void Node::ApplyMoneyPlan(Replica::Options& options) {
   }
 }
 
-absl::Status Node::Start() {
+absl::Status Node::Start(std::optional<NodeSet> removed) {
   const HeapAccount account(self().value);
   verifier_ = std::make_unique<Verifier>(cluster_.roster(), cluster_.scheme(),
                                          options_.keep.verifier_cache);
@@ -79,6 +80,7 @@ absl::Status Node::Start() {
   options.self = self();
   options.boot = ++boot_;
   options.retention = options_.keep.retention;
+  options.removed = removed;
   ApplyMoneyPlan(options);
   Output first;
   auto replica = Replica::Recover(cluster_.roster(), options, cluster_.signer(self()), *verifier_,
@@ -89,6 +91,16 @@ absl::Status Node::Start() {
   Hold(std::move(first));
   Commit();
   return absl::OkStatus();
+}
+
+void Node::End(const std::string& reason) {
+  held_.push_back(replica_->Process({input::GiveUp{reason}}, Clock()));
+  for (Output& output : held_) writing_.Append(std::move(output.writes));
+  disk_.Begin(writing_);
+  Require(disk_.Finish().ok(), "a good disk accepts a write");
+  syncing_ = true;  // so that no action steps the replica again
+  for (Output& output : std::exchange(held_, {})) Do(output.actions);
+  Crash();
 }
 
 void Node::Crash() {

@@ -53,7 +53,10 @@ class Node {
        const Options& options);
 
   // From what the disk holds. What is returned when it cannot is why.
-  absl::Status Start();
+  // `removed`: as in Replica::Options.
+  absl::Status Start(std::optional<NodeSet> removed = std::nullopt);
+  // As Driver::End: gives up the open rounds durably, and stops. REQUIRES: it is up, on a good disk.
+  void End(const std::string& reason);
   void Crash();
   bool up() const { return replica_ != nullptr; }
   uint64_t boot() const { return boot_; }
