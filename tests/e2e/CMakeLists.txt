@@ -53,7 +53,7 @@ if(TARGET decentd AND TARGET decentctl)
   list(TRANSFORM slow PREPEND e2e_)
   decentd_slow_tests(${slow})
   # The longest scenes: they wait for minutes, flood a node, or run a real model.
-  set(longest alerts busy_models damaged_database drill failing_machine flood founding full_disk http_bounds
+  set(longest alerts busy_models damaged_database drill each_step failing_machine flood founding full_disk http_bounds
               http_description kill_loop members_first paper paper_command paths pause real_servers restore
               returning sdk_fields small_model thinking two_organisations waiting)
   list(TRANSFORM longest PREPEND e2e_)
@@ -75,4 +75,5 @@ if(TARGET decentd AND TARGET decentctl)
                        e2e_faulty_beside_release e2e_withheld_beside_release e2e_same_day
                        e2e_late_judges_beside_release e2e_local_beside_release e2e_interface
                        e2e_own_node PROPERTIES LABELS previous)
+  set_property(TEST e2e_each_step APPEND PROPERTY LABELS previous)
 endif()

@@ -79,9 +79,12 @@ class Member:
         log = self.home / "logs/node1.log"
         return log.read_text()[-3000:] if log.exists() else ""
 
-    def kill(self):
+    def signal(self, number):
         for process in pathlib.Path("/proc").glob("[0-9]*"):
             with contextlib.suppress(OSError):
                 if bytes(self.home / "node.yaml") in (process / "cmdline").read_bytes():
-                    os.kill(int(process.name), signal.SIGKILL)
+                    os.kill(int(process.name), number)
+
+    def kill(self):
+        self.signal(signal.SIGKILL)
         self.run("down", "--dir", ".")
