@@ -113,7 +113,7 @@ reports_loss() {
   ! node_runs "$1" || fail "$1 runs, so its database needs no recovery"
   [[ $(kube logs "$1" -c identity 2>/dev/null) != *--accept-new-key* ]] ||
     fail "$1 has lost its key too; run $program --accept-new-key $1"
-  [[ $(kube logs "$1" -c decentd --tail 5 2>/dev/null) == *"decentd: error: "*--accept-lost-database* ]]
+  [[ $(kube logs "$1" -c decentd --tail 5 2>/dev/null) =~ decentd:\ error:\ .*(--accept-lost-database|db\ repair) ]]
 }
 
 node_container='.spec.containers[?(@.name=="decentd")]'
@@ -160,7 +160,8 @@ read_report() {
 # The option suspends even an intact node, so it must not stay in the pod's own container.
 recover_database() {
   await "$1 to report a lost database" reports_loss "$1"
-  run_beside "$1" "$(image_of "$1")" sh -ec 'decentd --accept-lost-database &
+  run_beside "$1" "$(image_of "$1")" sh -ec 'decentctl db check || decentctl db repair --yes || true
+      decentd --accept-lost-database &
       until [ -n "$(decentd --health 2>/dev/null)" ]; do kill -0 $!; sleep 5; done
       kill $!; wait $!'
   ((exit_code == 0)) || fail "the recovery failed:" "$(kube logs "$1" -c "$container" --tail 5)"
