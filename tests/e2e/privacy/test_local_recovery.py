@@ -1,4 +1,4 @@
-"""The procedures of RECOVERY.md keep a node's local rounds, and its own model answers after each."""
+"""The procedures of RECOVERY.md keep the local rounds, and the own model answers after each."""
 
 import shutil
 import signal
