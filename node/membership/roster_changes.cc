@@ -118,7 +118,8 @@ void RosterChanges::ReportProgress(const Roster& base, const Roster& next,
   const Transition change = TransitionOf(*of_base, *of_next);
   report.needs_retire =
       HasQuorum(of_next->status) && !HasQuorum(of_base->status) && !change.IsAccepted();
-  if (report.approved) report.awaited_members = change.AwaitedNewcomers();
+  // Its advice is `roster retire`, which must not skip the quorum.
+  if (report.approved && change.IsAccepted()) report.awaited_members = change.AwaitedNewcomers();
 }
 
 // A question would pay a model, and then wait for members that have retired the roster.

@@ -28,6 +28,8 @@ class WithCompose(unittest.TestCase):
     def change(self, user, *options, voters=NODES):
         before = user.roster()
         user.approve(user.json("roster", "propose", *options)["id"], voters)
+        for node in voters if "--add" in options else ():  # the new member never runs
+            user.sh(f"docker compose exec {node} decentctl roster retire --anyway", None)
         user.wait(lambda: all(user.roster(node) != before for node in voters), "switched")
 
 

@@ -229,7 +229,10 @@ class LocalCouncil(unittest.TestCase):
 
         first = "--dir", home.council / "nodes/node1"
         approve_all(("roster", "approve"), home.json("roster", "propose", "--add", guest, *first))
-        wait_until(lambda: epoch() == 2, "the guest is a member")
+        for node in range(1, 5):  # the guest never runs
+            folder = home.council / f"nodes/node{node}"
+            home.run("roster", "retire", "--anyway", "--dir", folder, expect=None)
+        self.assertEqual(epoch(), 2)
         self.stop_with(home, 7)
         for options in (), ("--upgrade",):
             propose, approve = commands_of_upgrade(home.run("up", "--no-test", *options).stderr)

@@ -90,7 +90,7 @@ const nodeWarnings = ({ warnings = [] }) =>
 const unsignedText = (turn) => (isSolo(turn) && !turn.chosen ? turn.kept ?? turn.drafts?.[0]?.text ?? '' : '');
 
 function stopInWords(turn) {
-  if (!turn.cancelled) return 'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.';
+  if (!turn.cancelled) return 'A round that has started continues. “Keep waiting” gets its answer without a new question.';
   if (turn.continues) return 'The call continues in the background, so that the budget counts its real cost. You pay for the whole answer.';
   if (turn.unreported) {
     return 'A provider reports no cost for a stopped answer, and can bill it in full. So the budget counts the most that it can cost. ' +

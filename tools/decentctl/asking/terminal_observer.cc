@@ -140,11 +140,11 @@ void TerminalObserver::OnStopped(const StoppedRound& stopped) {
     stopped_turn_ = {round().step.query, round().body, std::move(stopped_text_)};
   }
   if (cancellation && cancellation->ok()) return ReportCancellation(stopped.is_cancelled());
-  std::string_view state = "The round continues on the nodes.";
+  std::string_view state = "The round continues.";
   if (cancellation) {
     context_.Warn("cannot cancel the round: " + PrintableLine(MessageOf(cancellation->status())));
     if (IsUnreachable(cancellation->status()))
-      state = "The round continues whenever the nodes run.";
+      state = "The round continues whenever its nodes run.";
   }
   if (!stopped.is_confirmed)
     state = "No node has confirmed the question, but its round can still start.";
