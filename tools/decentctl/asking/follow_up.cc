@@ -65,15 +65,21 @@ ExitCode ConsentToChoice(const Asking& asking, const EarlierConversation& earlie
                                     "\n  No model was asked. ", advice));
 }
 
+// A change of the roles can leave only workers, or only evaluators.
+bool LacksRole(const Roster& roster, const NewQuery& addressed) {
+  return addressed.asked().size() > 1 && EmptyPanelOf(roster, addressed).has_value();
+}
+
 // Such a command names the whole council. It gets no offer to continue with fewer members. People
 // would rely on that question, which a wrong conversation would not show.
 std::optional<ExitCode> RefuseWiderCommand(const Asking& asking, const NewQuery& query) {
   const Audience& receivers = query.receivers().value();
   const Roster* roster = asking.setup.trusted();
   if (roster == nullptr || !receivers.chosen || query.WithoutConsent(*roster).empty()) return {};
-  MemberList left = CompareAudience(*roster, receivers, {}).left;
-  if (query.limit()) left = MembersAmong(left, *query.limit());
-  if (left.empty()) return std::nullopt;  // the gate explains this
+  // If the advised command would fail too, KeepReceivers explains why.
+  NewQuery advised = query;
+  if (!advised.Address(roster).ok() || LacksRole(*roster, advised)) return std::nullopt;
+  const MemberList left = AudienceOf(*roster, advised).members;
   const std::string flag = "-m " + up::ShellWord(ModelFlagFor(*roster, left));
   return asking.context.Fail(
       ExitCode::kError,
@@ -100,9 +106,8 @@ absl::Status KeepReceivers(const Asking& asking, const EarlierConversation& earl
                                                                QuestionOfConsent(query)));
   if (is_admitted) query.Consent(Choice::All());
   if (absl::Status addressed = query.Address(&*setup.roster); !addressed.ok()) return addressed;
-  // A change of the roles can leave only workers, or only evaluators.
-  const std::optional<Phase> empty = EmptyPanelOf(*setup.roster, query);
-  if (empty && query.asked().size() > 1) {
+  if (LacksRole(*setup.roster, query)) {
+    const std::optional<Phase> empty = EmptyPanelOf(*setup.roster, query);
     return InvalidArgument("no member of this conversation ",
                            empty == Phase::kAnswer ? "answers" : "judges",
                            " now; to send it also to ", further, ", add -m decent");
