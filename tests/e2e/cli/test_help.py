@@ -63,7 +63,7 @@ class Help(unittest.TestCase):
 
     def test_common_things_come_first_and_internal_ones_are_hidden(self):
         commands = commands_in(run("decentctl help"))
-        self.assertEqual(commands[0], "ask")
+        self.assertEqual(commands[:2], ["chat", "ask"])
         self.assertNotIn("setup-containers", commands)
         self.assertLess(set(commands), set(re.findall(r"[\w-]+", run("decentctl -h"))))
         common = flags_in(run("decentctl ask -h"))
