@@ -156,3 +156,15 @@ def of_type(name, values):
 
 def official_clients(port, key="none"):
     return [kind(port, key) for kind in (Chat, Responses, Messages)]
+
+
+def part_for(client, content, name="a"):
+    """A file as a part of a message. `client`: Chat, Responses or Messages."""
+    data = base64.b64encode(content).decode()
+    file = {"filename": name, "file_data": f"data:application/pdf;base64,{data}"}
+    source = {"type": "base64", "media_type": "application/pdf", "data": data}
+    return {
+        Chat: {"type": "file", "file": file},
+        Responses: {"type": "input_file", **file},
+        Messages: {"type": "document", "title": name, "source": source},
+    }[client]

@@ -16,7 +16,7 @@ from http_cluster import CHAT, HttpCluster, error_code, question
 from pdf_files import HELVETICA, PICTURE, encrypted, lines_of, pdf, scan
 from picture_files import png
 from programs import decentctl, wait_until
-from sdk_clients import MISSING, Chat, Messages, Responses, data_url, user
+from sdk_clients import MISSING, Chat, Messages, Responses, data_url, part_for, user
 from shared_cluster import SharedCluster
 
 CONTRACT = pdf(["Rent\t900 €\nDeposit\t2700 €", PICTURE, "Notice: 3 months"])
@@ -54,17 +54,6 @@ UNUSABLE = {
     "file_damaged": CONTRACT[:300],
     "file_unsupported": archive_with(CONTRACT),
 }
-
-
-def part_for(client, content, name="a"):
-    data = base64.b64encode(content).decode()
-    file = {"filename": name, "file_data": f"data:application/pdf;base64,{data}"}
-    source = {"type": "base64", "media_type": "application/pdf", "data": data}
-    return {
-        Chat: {"type": "file", "file": file},
-        Responses: {"type": "input_file", **file},
-        Messages: {"type": "document", "title": name, "source": source},
-    }[client]
 
 
 class Documents(SharedCluster):

@@ -8,9 +8,11 @@ from fake_model import text_of
 from http_cluster import HttpCluster, error_code
 from office_files import annotated_xlsx, docx, package, paragraph, run, xlsx
 from programs import decentctl
-from sdk_clients import Chat, user
+from sdk_clients import Chat, part_for, user
 from shared_cluster import SharedCluster
-from test_documents import part_for
+
+
+LEFT_OUT = "[Hidden parts of this file are left out.]"
 
 
 def with_entry(content, offset, number):
@@ -76,12 +78,13 @@ class OfficeFiles(SharedCluster):
         )
         lines = [
             "[deleted: 3][inserted: 6][footnote 1][comment 1]",
-            "☒☐[hidden: x][picture]",
+            "☒☐[picture]",
             "once",
             "| a\\|b |  | c<br>c |",
             "[footnote 1: months]",
             "[comment 1 by Legal: No]",
             "[header: Draft]",
+            LEFT_OUT,
         ]
         self.check(content, lines, ["hidden_content", "unread_content"])
 
@@ -107,7 +110,7 @@ class OfficeFiles(SharedCluster):
         runs = run("x", named) + run("y", named + '<w:vanish w:val="0"/>')
         body = paragraph("w", '<w:pStyle w:val="c"/>') + f"<w:p>{runs}</w:p>"
         body += f'<p:sp><p:nvSpPr><p:cNvPr hidden="1"/></p:nvSpPr>{paragraph("z")}</p:sp>'
-        lines = ["[struck out: w]", "[hidden: x]y", "[hidden: z]"]
+        lines = ["[struck out: w]", "y", LEFT_OUT]
         self.check(docx(body, styles=f"<s>{styles}</s>"), lines, ["hidden_content"])
 
     def test_slides_have_the_order_of_the_presentation(self):
@@ -118,13 +121,13 @@ class OfficeFiles(SharedCluster):
             slide2=f"<sld>{paragraph('a')}</sld>",
             notesSlide=f"<notes>{paragraph('c')}</notes>",
         )
-        lines = ["[Slide 1]", "a", "[speaker's notes: c]", "[Slide 2, hidden]", "b"]
+        lines = ["[Slide 1]", "a", "[speaker's notes: c]", LEFT_OUT]
         self.check(content, lines, ["hidden_content"])
 
     def test_sheets_name_what_is_hidden_or_missing(self):
         row = [(0, "d.m.yyyy"), b"<c><f>1+1</f></c>", b'<c r="D2"><f>1+1</f><v>2</v></c>']
         content = xlsx({"A": [[], row], "B": [["x"]]}, ["B"], '<workbookPr date1904="1"/>')
-        lines = ['[Sheet "A"]', "2 | 1.1.1904 |  |  | 2 |", '[Sheet "B", hidden]', "1 | x |"]
+        lines = ['[Sheet "A"]', "2 | 1.1.1904 |  |  | 2 |", LEFT_OUT]
         self.check(content, lines, ["hidden_content", "unread_content"])
 
     def test_a_number_keeps_its_meaning_in_word(self):
@@ -175,7 +178,7 @@ class OfficeFiles(SharedCluster):
         numbers = [(-5, "0.0_);[Red]0.0"), (-5, "[Red][<0]0;0"), (-5, "0;[Red](0)"), (7, ";;;")]
         content = xlsx({"A": [map(str.encode, cells), numbers]})
         lines = ['[Sheet "A"]', "1 | 10^3 | m3 | 4[struck out: 3] | 43 |", "2 | -5.0 | -5 | (5) |"]
-        self.check(content, lines, ["unread_content"])
+        self.check(content, [*lines, LEFT_OUT], ["unread_content", "hidden_content"])
 
     def test_an_office_file_has_limits(self):
         plain = docx(paragraph("text"))

@@ -34,6 +34,7 @@ std::string Numeral(size_t number, const std::string& format) {
 }
 
 std::string PatternOf(const Element& level) {
+  if (const Element& hides = level["rPr"]["vanish"]; hides && hides.Flag(":val", true)) return "";
   std::string text = OneLine(level["lvlText"].Get(":val"), 100);
   if (level["numFmt"].Get(":val") != "bullet") return text;
   if (const Element& picture = level["lvlPicBulletId"])

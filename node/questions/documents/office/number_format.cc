@@ -253,6 +253,8 @@ NumberFormat::NumberFormat(std::string_view code) {
   }
   // The section with "@" is for texts.
   const auto is_text = [](const Token& token) { return token.kind == 'G' && token.text.empty(); };
+  const auto is_value = [](const Token& token) { return token.kind == 'G'; };
+  hides_text_ = sections_.size() == 4 && std::ranges::none_of(sections_.back().tokens, is_value);
   if (std::ranges::any_of(sections_.back().tokens, is_text)) sections_.pop_back();
   for (Section& section : sections_) MarkMinutes(section.tokens);
 }

@@ -18,6 +18,9 @@ class NumberFormat {
   // `stored`: the number as the file spells it. Without a format, an integer keeps all its digits.
   std::string Show(const std::string& stored, bool from_1904 = false) const;
 
+  // Whether the section for texts lacks the cell's text, as in ";;;".
+  bool hides_text() const { return hides_text_; }
+
   struct Token {
     // '"' text, '0' a digit, 'G' General, 'E' exponent, 'A' AM/PM, '[' elapsed time, 'n' minutes,
     // or one of "ymdhs.,/%".
@@ -34,6 +37,7 @@ class NumberFormat {
   void AddBracket(const std::string& content);
 
   std::vector<Section> sections_;
+  bool hides_text_ = false;
 };
 
 }  // namespace decentd::office

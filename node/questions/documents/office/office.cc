@@ -36,6 +36,17 @@ absl::StatusOr<Document> WithPackage(std::string_view bytes, std::function<bool(
   return unreadable.status;
 }
 
+// `text`: all that the program shows of `package`.
+absl::StatusOr<Document> ShownDocument(const Package& package, const char* type, std::string text) {
+  if (text.empty()) {
+    return absl::FailedPreconditionError(
+        package.has_left_out() ? "has only hidden text; unhide the parts that models should read"
+                               : "has no text; send pictures separately");
+  }
+  if (package.has_left_out()) office::AddText(text, "[Hidden parts of this file are left out.]\n");
+  return Document{Concat("application/vnd.openxmlformats-officedocument.", type), std::move(text)};
+}
+
 std::string SheetAsCsv(Workbook& workbook, const Workbook::Sheet& sheet,
                        office::SheetValues* values) {
   std::string text;
@@ -93,17 +104,14 @@ bool MayBeOffice(std::string_view bytes) {
 }
 
 absl::StatusOr<Document> ReadOffice(std::string_view bytes, std::function<bool()> cancelled) {
-  const auto of_type = [](const char* type, std::string text) -> absl::StatusOr<Document> {
-    if (text.empty()) return absl::FailedPreconditionError("has no text; send pictures separately");
-    return Document{Concat("application/vnd.openxmlformats-officedocument.", type),
-                    std::move(text)};
-  };
-  const auto read = [&](Package& package, const std::string& part,
-                        const std::string& kind) -> absl::StatusOr<Document> {
-    if (kind == "document") return of_type("wordprocessingml.document", WordText(package, part));
-    if (kind == "workbook") return of_type("spreadsheetml.sheet", Workbook(package, part).Text());
+  const auto read = [](Package& package, const std::string& part,
+                       const std::string& kind) -> absl::StatusOr<Document> {
+    if (kind == "document")
+      return ShownDocument(package, "wordprocessingml.document", WordText(package, part));
+    if (kind == "workbook")
+      return ShownDocument(package, "spreadsheetml.sheet", Workbook(package, part).Text());
     if (kind != "presentation") return UnsupportedFormat("OpenDocument, XLSB, EPUB or ZIP");
-    return of_type("presentationml.presentation", SlidesText(package, part));
+    return ShownDocument(package, "presentationml.presentation", SlidesText(package, part));
   };
   return WithPackage(bytes, std::move(cancelled), read);
 }

@@ -20,6 +20,7 @@ inline constexpr size_t kMaxSheetRows = 1 << 20, kMaxSheetColumns = 1 << 14;
 // Also true for other ZIP archives, and for an Office file with a password.
 bool MayBeOffice(std::string_view bytes);
 
+// The text that Word, Excel or PowerPoint shows, with a note if the file hides further parts.
 absl::StatusOr<Document> ReadOffice(std::string_view bytes, std::function<bool()> cancelled = {});
 
 // One sheet as CSV with commas, in which record N is row N. `sheet` is a name, a position from 1,

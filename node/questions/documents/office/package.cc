@@ -228,6 +228,11 @@ void Package::Warn(const char* code, const std::string& text, std::string_view p
   warnings_[text] = {code, place.empty() ? text : Concat(text, " (first: ", place, ")")};
 }
 
+void Package::LeaveOut(std::string_view parts, std::string_view place) {
+  has_left_out_ = true;
+  Warn("hidden_content", Concat("has hidden ", parts, ", which the models do not read"), place);
+}
+
 std::vector<DocumentWarning> Package::warnings() const {
   std::vector<DocumentWarning> list;
   for (const auto& [text, warning] : warnings_) list.push_back(warning);

@@ -73,6 +73,9 @@ class Package {
   // Only the first warning with this text counts, so `place` is its first place.
   void Warn(const char* code, const std::string& text, std::string_view place = "");
   std::vector<DocumentWarning> warnings() const;
+  // Warns that the text omits such hidden `parts`, for example "rows".
+  void LeaveOut(std::string_view parts, std::string_view place);
+  bool has_left_out() const { return has_left_out_; }
 
  private:
   std::unique_ptr<zip, void (*)(zip*)> archive_;
@@ -80,6 +83,7 @@ class Package {
   std::map<std::string, size_t> positions_;  // by the part's name in lower case
   size_t unpacked_ = 0;
   std::map<std::string, DocumentWarning> warnings_;
+  bool has_left_out_ = false;
 };
 
 }  // namespace decentd::office

@@ -11,6 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/base/text/text.h"
 #include "node/core/limits.h"
+#include "node/questions/documents/office/hidden_prose.h"
 #include "node/questions/documents/office/list_numbers.h"
 #include "node/questions/documents/office/symbol_fonts.h"
 
@@ -18,16 +19,11 @@ namespace decentd::office {
 namespace {
 
 constexpr size_t kMaxSpan = 64;
-constexpr char kHasHiddenText[] = "has hidden text, which is read too";
 
 std::string Marked(std::string_view mark, std::string_view text) {
   if (IsBlank(text)) return std::string(text);
   const bool is_block = text.ends_with('\n');
   return Concat("[", mark, ": ", is_block ? Trim(text) : text, is_block ? "]\n" : "]");
-}
-
-bool IsOn(const Element& property) {
-  return property && property.Flag(":val", property.Flag("val", true));
 }
 
 std::string SymbolText(const Element& symbol) {
@@ -81,14 +77,20 @@ std::string FieldText(const std::string& instruction) {
   return Marked("link", Concat(address, anchor.empty() ? "" : "#", anchor));
 }
 
-// Word's named styles can hide or strike out text too, or turn it into symbols.
+size_t CountOf(const Element& parent, std::string_view name) {
+  return static_cast<size_t>(std::ranges::count(parent.children, name, &Element::name));
+}
+
+// Word's named styles can hide or strike out text, or turn it into symbols.
 class RunStyles {
  public:
   void Read(Package& package, const Links& links) {
-    package.Read(PartOfKind(links, "styles"), {"style"}, [&](const Element& stored) {
+    package.Read(PartOfKind(links, "styles"), {"style", "docDefaults"}, [&](const Element& stored) {
+      hiding.Add(stored);
+      if (stored.name != "style") return;
       Style& style =
           styles_[stored.Get(":styleId")] = {OneLine(stored["basedOn"].Get(":val"), 255)};
-      for (const char* name : {"vanish", "strike", "dstrike"}) {
+      for (const char* name : {"strike", "dstrike"}) {
         const Element& set = stored["rPr"][name];
         if (set) style.properties.push_back({name, "", {{":val", IsOn(set) ? "1" : "0"}}});
       }
@@ -115,6 +117,8 @@ class RunStyles {
     }
   }
 
+  HidingStyles hiding;
+
  private:
   struct Style {
     std::string base{};
@@ -129,13 +133,17 @@ class Prose {
   explicit Prose(Package& package, ListNumbers numbers = {})
       : package_(package), numbers_(std::move(numbers)) {}
 
-  std::string OfPart(const std::string& part) {
+  // `shows`: decides about each anchor of a sheet's drawing.
+  std::string OfPart(const std::string& part, const ShowsAnchor& shows = {}) {
     std::string text;
     links_ = package_.LinksOf(part);
-    const auto add = [&](const Element& element) { AddText(text, Of(element)); };
-    root = package_.Read(part,
+    const auto add = [&](const Element& element) {
+      AddText(text, !shows || shows(element) ? Of(element) : LeaveOut(element));
+    };
+    package_.Read(part,
                          {"p", "tbl", "altChunk", "AlternateContent", "footnote", "endnote",
-                          "comment", "cm", "sp", "pic", "graphicFrame"},
+                          "comment", "cm", "sp", "grpSp", "pic", "graphicFrame", "twoCellAnchor",
+                          "sectPr"},
                          add);
     return text;
   }
@@ -146,6 +154,10 @@ class Prose {
     std::string all;
     for (const auto& [id, link] : links) {
       if (link.kind != kind) continue;
+      if (hidden_parts.contains(link.part)) {
+        package_.Read(link.part, {"p"}, [&](const Element& paragraph) { LeaveOut(paragraph); });
+        continue;
+      }
       const auto [text, is_new] = seen.insert(OfPart(link.part));
       if (is_new) AddText(all, mark.empty() ? *text : Marked(mark, *text));
     }
@@ -153,11 +165,40 @@ class Prose {
   }
 
   std::string place;  // for warnings
-  Element root;       // of the last part
-  bool has_text = false;
   RunStyles styles;
+  PageMargins margins;
+  std::set<std::string> hidden_parts;
+
+  bool has_text() const { return counts_.shown > 0; }
 
  private:
+  // The pieces of content so far.
+  struct Counts {
+    size_t shown = 0, hidden = 0;
+  };
+  struct OpenField {
+    Counts before;
+    std::string instruction{};
+  };
+
+  // A link or an alternative form must not reveal content that is hidden as a whole.
+  bool AllHiddenSince(const Counts& before) const {
+    return counts_.hidden > before.hidden && counts_.shown == before.shown;
+  }
+
+  // Returns the empty text that replaces the element.
+  std::string LeaveOut(const Element& e) {
+    const auto is = [&](auto... names) { return ((e.name == names) || ...); };
+    if (is("relIds") && links_.contains(e.Get(":dm"))) hidden_parts.insert(links_[e.Get(":dm")].part);
+    const bool is_text = is("t", "delText", "text") && !IsBlank(e.text);
+    if (is_text || is("sym", "ffData", "pic", "imagedata", "chart", "oleObj")) {
+      ++counts_.hidden;
+      package_.LeaveOut(is_text ? "text" : "objects", place);
+    }
+    for (const Element& child : e.children) LeaveOut(child);
+    return "";
+  }
+
   std::string Inside(const Element& parent) {
     std::string text;
     std::string_view last;
@@ -171,7 +212,7 @@ class Prose {
   }
 
   // The sender can be unaware of such text.
-  std::string Hidden(const char* warning, std::string_view mark, const std::string& text) {
+  std::string Remark(const char* warning, std::string_view mark, const std::string& text) {
     if (!IsBlank(text)) package_.Warn("hidden_content", warning, place);
     return Marked(mark, text);
   }
@@ -186,7 +227,7 @@ class Prose {
   }
 
   std::string Changed(bool inserted, const std::string& text) {
-    return Hidden("has tracked changes, which the models read with marks",
+    return Remark("has tracked changes, which the models read with marks",
                   inserted ? "inserted" : "deleted", text);
   }
 
@@ -200,19 +241,21 @@ class Prose {
 
   // An instruction can span several runs, and a field can contain others.
   std::string Field(const Element& e) {
-    if (e.Get(":fldCharType") == "begin") fields_.emplace_back();
+    if (e.Get(":fldCharType") == "begin") fields_.push_back({counts_});
     if (fields_.empty()) return Inside(e);
-    AddText(fields_.back(), e.text);
+    AddText(fields_.back().instruction, e.text);
     if (e.Get(":fldCharType") != "end") return Inside(e);
-    std::string link = FieldText(fields_.back());
+    std::string link =
+        AllHiddenSince(fields_.back().before) ? "" : FieldText(fields_.back().instruction);
     fields_.pop_back();
     return link;
   }
 
   std::string Run(const Element& run) {
+    if (styles.hiding.Hide(run, scope_)) return LeaveOut(run);
     Element style = run["rPr"];
     styles.AddTo(style, run["rPr"]["rStyle"].Get(":val"));
-    styles.AddTo(style, paragraph_style_);
+    styles.AddTo(style, scope_.paragraph);
     std::string font = LatinFont(style);
     // Slides name a second font for the private characters.
     static const re2::RE2 only_private(R"([\p{Co}\s]+)");
@@ -221,19 +264,46 @@ class Prose {
     std::string outer = std::exchange(symbol_font_, styles.HasSymbols(font) ? font : "");
     const std::string text = Inside(run);
     symbol_font_ = std::move(outer);
-    if (IsOn(style["vanish"])) return Hidden(kHasHiddenText, "hidden", text);
     return Linked(style["hlinkClick"], StyledText(style, text));
   }
 
+  std::string Paragraph(const Element& e) {
+    const Element& properties = e["pPr"];
+    if (properties["sectPr"]) margins.AddSection(properties["sectPr"]);
+    std::string outer = std::exchange(scope_.paragraph, properties["pStyle"].Get(":val"));
+    const bool is_deleted = static_cast<bool>(properties["rPr"]["del"]);
+    const bool has_hidden_mark = styles.hiding.Hide(properties, scope_);
+    std::string number = is_deleted || has_hidden_mark ? "" : numbers_.Next(properties);
+    const std::string text = Inside(e);
+    scope_.paragraph = std::move(outer);
+    if (IsBlank(text)) return "";
+    // Word's lists skip a paragraph only if all of it is hidden.
+    if (has_hidden_mark && !is_deleted) number = numbers_.Next(properties);
+    return Legible(Concat(number, SlideBullet(properties), text, "\n"));
+  }
+
+  std::string Table(const Element& table) {
+    StyleScope outer = std::exchange(scope_, {.table = &table, .rows = CountOf(table, "tr")});
+    const std::string text = Inside(table);
+    scope_ = std::move(outer);
+    return text + "\n";
+  }
+
   std::string TableRow(const Element& row) {
+    const Counts before = counts_;
     std::vector<std::string> cells(std::min(row["trPr"]["gridBefore"].Number(":val"), kMaxSpan));
+    scope_.columns = CountOf(row, "tc");
+    scope_.column = 0;
     for (const Element& cell : row.children) {
       if (cell.name != "tc" && cell.name != "sdt" && cell.name != "customXml") continue;
-      cells.push_back(Inside(cell));
+      cells.push_back(HidesContent(cell) ? LeaveOut(cell) : Inside(cell));
+      ++scope_.column;
       const size_t span = std::clamp<size_t>(cell["tcPr"]["gridSpan"].Number(":val"), 1, kMaxSpan);
       cells.resize(cells.size() + span - 1);
       CheckLimit(cells.size(), kMaxSpan * kMaxSpan, "cells in a row");
     }
+    ++scope_.row;
+    if (AllHiddenSince(before) && std::ranges::all_of(cells, IsBlank)) return "";
     return row["trPr"]["del"] ? Changed(false, TableLine(cells)) : TableLine(cells);
   }
 
@@ -274,68 +344,67 @@ class Prose {
 
   std::string Of(const Element& e) {
     const auto is = [&](auto... names) { return ((e.name == names) || ...); };
+    const Counts before = counts_;
     if (is("t", "delText", "text")) {
-      has_text |= !IsBlank(e.text);
+      if (!IsBlank(e.text)) ++counts_.shown;
       return symbol_font_.empty() ? e.text : SymbolsOf(symbol_font_, e.text);
     }
-    if (is("hyperlink")) return Linked(e, Inside(e));
+    if (HidesContent(e)) return LeaveOut(e);
+    if (is("hyperlink", "fldSimple")) {
+      const std::string text = Inside(e);
+      if (AllHiddenSince(before)) return text;
+      return is("hyperlink") ? Linked(e, text) : text + FieldText(e.Get(":instr"));
+    }
     if (is("docPr", "nvSpPr")) return Linked((is("docPr") ? e : e["cNvPr"])["hlinkClick"]);
-    if (is("fldSimple")) return Inside(e) + FieldText(e.Get(":instr"));
+    if (is("sectPr")) margins.AddSection(e);
     if (is("fldChar", "instrText")) return Field(e);
     // Properties, phonetic guides, and the fields for a slide's number.
     if (e.name.ends_with("Pr") || is("rt", "lstStyle") || e.Get("type") == "slidenum") return "";
     if (is("r")) return Run(e);
-    if (is("p")) {
-      const std::string number = e["pPr"]["rPr"]["del"] ? "" : numbers_.Next(e["pPr"]);
-      std::string outer = std::exchange(paragraph_style_, e["pPr"]["pStyle"].Get(":val"));
-      const std::string text = Inside(e);
-      paragraph_style_ = std::move(outer);
-      return IsBlank(text) ? "" : Legible(Concat(number, SlideBullet(e["pPr"]), text, "\n"));
-    }
-    if (is("sp", "graphicFrame") && !e.children.empty() &&
-        e.children.front()["cNvPr"].Flag("hidden")) {
-      return Hidden(kHasHiddenText, "hidden", Inside(e));
-    }
+    if (is("p")) return Paragraph(e);
     if (is("tab", "ptab")) return "\t";
     if (is("br", "cr")) return "\n";
     if (is("noBreakHyphen")) return "-";
     if (is("sym")) return SymbolText(e);
     if (is("ffData")) {
-      has_text = true;
+      ++counts_.shown;
       return FormField(e);
     }
     if (is("tr")) return TableRow(e);
-    if (is("tbl")) return Inside(e) + "\n";
+    if (is("tbl")) return Table(e);
     if (is("txbxContent")) return Marked("text box", Inside(e));
     if (is("ins", "moveTo", "del", "moveFrom")) return Changed(is("ins", "moveTo"), Inside(e));
     if (is("footnoteReference", "endnoteReference", "commentReference")) {
       return Concat("[", NoteName(e.name.substr(0, e.name.find('R')), e), "]");
     }
     if (is("footnote", "endnote")) {
+      const bool is_referenced = notes_[e.name].contains(e.Number(":id"));
+      if (!is_referenced) return e.Get(":type").empty() ? LeaveOut(e) : "";  // or a separator
       const std::string text = Inside(e);
       return text.empty() ? text : Marked(NoteName(e.name, e), text);
     }
     if (is("comment")) {
-      return Hidden(kHasComments, Concat(NoteName(e.name, e), " by ", e.Get(":author")), Inside(e));
+      return Remark(kHasComments, Concat(NoteName(e.name, e), " by ", e.Get(":author")), Inside(e));
     }
-    if (is("cm")) return Hidden(kHasComments, "comment", Inside(e) + "\n");
+    if (is("cm")) return Remark(kHasComments, "comment", Inside(e) + "\n");
     if (is("pic", "imagedata", "chart", "oleObj", "altChunk", "contentPart", "subDoc", "control")) {
       package_.Warn("unread_content", kHasObjects, place);
       return is("pic", "imagedata") ? "[picture]\n" : is("chart") ? "[chart]\n" : "[object]\n";
     }
     if (is("AlternateContent")) {  // the same content for new and for old programs
       const std::string text = Inside(e["Choice"]);
-      return text.empty() ? Inside(e["Fallback"]) : text;
+      return text.empty() && !AllHiddenSince(before) ? Inside(e["Fallback"]) : text;
     }
     return Equation(e);
   }
 
   Package& package_;
   ListNumbers numbers_;
-  std::string paragraph_style_;
+  StyleScope scope_;
+  Counts counts_;
   std::string symbol_font_;          // of the current run, or empty
   Links links_;                      // of the current part
-  std::vector<std::string> fields_;  // the instructions of the open ones
+  std::vector<OpenField> fields_;
   std::map<std::string, std::map<size_t, size_t>> notes_;
 };
 
@@ -350,8 +419,14 @@ std::string WordText(Package& package, const std::string& part) {
   for (const char* kind : {"footnotes", "endnotes", "comments"}) {
     AddText(text, prose.OfLinks(links, kind));
   }
+  bool even_pages_differ = false;
+  package.Read(PartOfKind(links, "settings"), {"evenAndOddHeaders"},
+               [&](const Element& setting) { even_pages_differ = IsOn(setting); });
+  for (const std::string& id : prose.margins.Unused(even_pages_differ)) {
+    if (links.contains(id)) prose.hidden_parts.insert(links.at(id).part);
+  }
   for (const char* kind : {"header", "footer"}) AddText(text, prose.OfLinks(links, kind, kind));
-  return prose.has_text ? text : "";
+  return prose.has_text() ? text : "";
 }
 
 std::string SlidesText(Package& package, const std::string& part) {
@@ -364,24 +439,22 @@ std::string SlidesText(Package& package, const std::string& part) {
     const std::string slide = slides[entry.Get(":id")].part;
     prose.place = Concat("slide ", ++number);
     if (slide.empty()) ThrowDamaged(prose.place + " is missing");
-    const std::string content = prose.OfPart(slide);
-    const bool shown = prose.root.Flag("show", true);
-    if (!shown)
-      package.Warn("hidden_content", "has hidden slides, which are read too", prose.place);
-    AddText(text, Concat(number > 1 ? "\n" : "", "[Slide ", number, shown ? "" : ", hidden", "]\n",
-                         content));
+    if (!package.Read(slide, {}, {}).Flag("show", true))
+      return package.LeaveOut("slides", prose.place);
+    AddText(text, Concat(text.empty() ? "" : "\n", "[Slide ", number, "]\n", prose.OfPart(slide)));
     const Links links = package.LinksOf(slide);
     AddText(text, prose.OfLinks(links, "diagramData", "diagram"));
     AddText(text, prose.OfLinks(links, "notesSlide", "speaker's notes"));
     AddText(text, prose.OfLinks(links, "comments"));
   });
-  return prose.has_text ? text : "";
+  return prose.has_text() ? text : "";
 }
 
-std::string DrawingText(Package& package, const std::string& part, const std::string& place) {
+std::string DrawingText(Package& package, const std::string& part, const std::string& place,
+                        const ShowsAnchor& shows) {
   Prose prose(package);
   prose.place = place;
-  return prose.OfPart(part);
+  return prose.OfPart(part, shows);
 }
 
 std::string StyledText(const Element& style, const std::string& text) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,11 +16,13 @@ inline constexpr char kHasComments[] = "has comments, which the models read too"
 inline constexpr char kHasObjects[] =
     "has pictures, charts or objects, which the models do not see";
 
-// Both are empty if the file has no text of its own.
+// Both leave out hidden text, and are empty if the file shows no text of its own.
 std::string WordText(Package& package, const std::string& part);
 std::string SlidesText(Package& package, const std::string& part);
-// `place` is for warnings.
-std::string DrawingText(Package& package, const std::string& part, const std::string& place);
+// `place` is for warnings. `shows` decides whether the cells of an anchor leave room for its shape.
+using ShowsAnchor = std::function<bool(const Element& anchor)>;
+std::string DrawingText(Package& package, const std::string& part, const std::string& place,
+                        const ShowsAnchor& shows);
 
 std::string TableLine(const std::vector<std::string>& cells);  // "| a | b |\n"
 // Both throw if the text cannot fit into a question.

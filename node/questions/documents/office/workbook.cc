@@ -12,6 +12,7 @@
 #include "node/base/text/text.h"
 #include "node/questions/documents/office/office.h"
 #include "node/questions/documents/office/prose.h"
+#include "node/questions/documents/office/shown_cells.h"
 #include "node/questions/documents/office/symbol_fonts.h"
 
 namespace decentd::office {
@@ -19,6 +20,8 @@ namespace {
 
 constexpr size_t kMaxSheets = 10'000, kMaxFormats = 5'000, kMaxStrings = 10'000'000;
 constexpr size_t kMaxStyles = 250'000, kMaxProperties = 100, kMaxCodeBytes = 1'025;
+constexpr size_t kMaxHyperlinks = 200'000;
+constexpr char kHasMergedCells[] = "has merged cells, whose text is only in their first cell";
 constexpr char kHasSymbolCells[] =
     "has text in a font of symbols, which the models read as Latin letters";
 
@@ -89,13 +92,19 @@ const Element& EntryAt(const Element& list, size_t position) {
   return fallback.empty() ? list.children[position] : fallback.front();
 }
 
-// From 1, as in "AB7". 0 without letters.
-size_t ColumnOf(std::string_view reference) {
-  size_t column = 0;
-  for (const char c : reference.substr(0, 4)) {
-    if (c >= 'A') column = 26 * column + static_cast<size_t>(c & 31);
-  }
-  return column;
+// By default, a drawing shrinks with its cells. Its anchor counts them from 0, and can end at the
+// edge of the next cell.
+bool ShowsDrawing(const ShownCells& cells, const Element& anchor) {
+  const std::string& behaviour = anchor.Get("editAs");
+  if (!anchor["to"] || !(behaviour.empty() || behaviour == "twoCell")) return true;
+  const auto number = [&](const char* corner, const char* name) {
+    uint32_t value = 0;
+    return ParseNumber(Trim(anchor[corner][name].text), value) ? size_t{value} : 0;
+  };
+  const size_t top = number("from", "row") + 1, left = number("from", "col") + 1;
+  const size_t bottom = number("to", "row") + (number("to", "rowOff") > 0 ? 1 : 0);
+  const size_t right = number("to", "col") + (number("to", "colOff") > 0 ? 1 : 0);
+  return cells.Shows({top, left, std::max(top, bottom), std::max(left, right)});
 }
 
 std::string PlaceIn(const Workbook::Sheet& sheet, std::string_view place) {
@@ -201,7 +210,7 @@ void Workbook::KeepValues(const Element& stored, const Row& row, SheetValues& va
 
 void Workbook::ReadColumns(const Sheet& sheet, const Element& list, SheetValues* values) {
   for (const Element& range : list.children) {
-    if (!range.Flag("hidden") && range.Get("width") != "0") continue;
+    if (!IsHiddenLine(range)) continue;
     package_.Warn("hidden_content", "has hidden columns, which are read too",
                   PlaceIn(sheet, "column " + range.Get("min")));
     if (values == nullptr) continue;
@@ -214,7 +223,7 @@ void Workbook::ReadColumns(const Sheet& sheet, const Element& list, SheetValues*
 
 // A row or a cell without a reference follows the one before it.
 void Workbook::FillRow(const Sheet& sheet, const Element& stored, Row& row) {
-  row = {stored.Number("r", row.number + 1), stored.Flag("hidden")};
+  row = {stored.Number("r", row.number + 1), IsHiddenLine(stored)};
   CheckLimit(row.number, kMaxSheetRows, "rows");
   size_t column = 0, bytes = 0;
   for (const Element& cell : stored.children) {
@@ -277,8 +286,7 @@ void Workbook::ReadRows(const Sheet& sheet, SheetValues* values,
           if (values != nullptr) KeepValues(element, row, *values);
           visit(row);
         } else if (element.name == "mergeCell") {
-          package_.Warn("merged_cells", "has merged cells, whose text is only in their first cell",
-                        PlaceIn(sheet, element.Get("ref")));
+          package_.Warn("merged_cells", kHasMergedCells, PlaceIn(sheet, element.Get("ref")));
         } else if (element.name == "cols") {
           ReadColumns(sheet, element, values);
         } else {
@@ -287,31 +295,81 @@ void Workbook::ReadRows(const Sheet& sheet, SheetValues* values,
       });
 }
 
+void Workbook::ClearHiddenByFormat(const Sheet& sheet, const Element& stored, Row& row) {
+  size_t column = 0;
+  for (const Element& cell : stored.children) {
+    const size_t named = ColumnOf(cell.Get("r")), style = cell.Number("s");
+    column = named > 0 ? named : column + 1;
+    const std::string &type = cell.Get("t"), &value = cell["v"].text;
+    const bool has_text = column <= row.cells.size() && !row.cells[column - 1].empty();
+    const bool is_number = (type.empty() || type == "n") && !IsBlank(value);
+    const bool hides_text = style < styles_.size() && styles_[style].shown->hides_text();
+    const bool is_hidden = is_number ? !has_text && value != "0" : has_text && hides_text;
+    if (!is_hidden || type == "e") continue;  // no format applies to an error
+    package_.LeaveOut("values in cells", PlaceIn(sheet, Concat("row ", row.number)));
+    if (has_text) row.cells[column - 1].clear();
+  }
+}
+
+std::string Workbook::SheetText(const Sheet& sheet, bool& has_cells) {
+  ShownCells cells(package_, sheet.name);
+  std::vector<Element> hyperlinks;
+  // Merged ranges follow the rows, so they need a reading of their own.
+  package_.Read(sheet.part, {"sheetFormatPr", "cols", "mergeCell", "hyperlink"},
+                [&](const Element& element) {
+                  if (element.name == "mergeCell") {
+                    package_.Warn("merged_cells", kHasMergedCells,
+                                  PlaceIn(sheet, element.Get("ref")));
+                  }
+                  if (element.name != "hyperlink") return cells.AddLayout(element);
+                  if (element.Get(":id").empty()) return;
+                  hyperlinks.push_back(element);
+                  CheckLimit(hyperlinks.size(), kMaxHyperlinks, "links");
+                });
+  Row row;
+  package_.Read(sheet.part, {"row", "oleObjects", "controls"}, [&](const Element& element) {
+    if (element.name != "row") return package_.Warn("unread_content", kHasObjects, sheet.name);
+    FillRow(sheet, element, row);
+    ClearHiddenByFormat(sheet, element, row);
+    cells.AddRow(row.number, row.hidden, std::move(row.cells));
+  });
+  std::string text = Concat("[Sheet \"", sheet.name, "\"]\n");
+  for (const auto& [number, shown] : cells.TakeRows()) {
+    has_cells = true;
+    AddText(text, Concat(number, " ", TableLine(shown)));
+  }
+  const auto is_shown = [&](const Element& note, const char* parts) {
+    if (cells.Shows(CellRange::Of(note.Get("ref")))) return true;
+    package_.LeaveOut(parts, PlaceIn(sheet, note.Get("ref")));
+    return false;
+  };
+  Links links = package_.LinksOf(sheet.part);
+  for (const Element& link : hyperlinks) {
+    const std::string &address = links[link.Get(":id")].address, &anchor = link.Get("location");
+    if (address.empty() || !is_shown(link, "links")) continue;
+    AddText(text, Concat("[Link on ", link.Get("ref"), ": ", address, anchor.empty() ? "" : "#",
+                         anchor, "]\n"));
+  }
+  package_.Read(PartOfKind(links, "comments"), {"comment"}, [&](const Element& note) {
+    if (!is_shown(note, "cells with comments")) return;
+    package_.Warn("hidden_content", kHasComments, PlaceIn(sheet, note.Get("ref")));
+    AddText(text, Concat("[Comment on ", note.Get("ref"), ": ", StringOf(note["text"]), "]\n"));
+  });
+  const auto shows = [&](const Element& anchor) { return ShowsDrawing(cells, anchor); };
+  AddText(text, DrawingText(package_, PartOfKind(links, "drawing"), sheet.name, shows));
+  return text;
+}
+
 std::string Workbook::Text() {
   std::string text;
   bool has_cells = false;
   for (const Sheet& sheet : sheets_) {
-    AddText(text, Concat(text.empty() ? "" : "\n", "[Sheet \"", sheet.name, "\"",
-                         sheet.hidden ? ", hidden" : "", "]\n"));
     if (sheet.hidden) {
-      package_.Warn("hidden_content", "has hidden sheets, which are read too", sheet.name);
+      package_.LeaveOut("sheets", sheet.name);
+      continue;
     }
-    ReadRows(sheet, nullptr, [&](const Row& row) {
-      has_cells = true;
-      AddText(text, Concat(row.number, row.hidden ? " (hidden) " : " ", TableLine(row.cells)));
-    });
-    Links links = package_.LinksOf(sheet.part);
-    package_.Read(links.empty() ? "" : sheet.part, {"hyperlink"}, [&](const Element& link) {
-      const std::string &address = links[link.Get(":id")].address, &anchor = link.Get("location");
-      if (address.empty()) return;
-      AddText(text, Concat("[Link on ", link.Get("ref"), ": ", address, anchor.empty() ? "" : "#",
-                           anchor, "]\n"));
-    });
-    package_.Read(PartOfKind(links, "comments"), {"comment"}, [&](const Element& note) {
-      package_.Warn("hidden_content", kHasComments, PlaceIn(sheet, note.Get("ref")));
-      AddText(text, Concat("[Comment on ", note.Get("ref"), ": ", StringOf(note["text"]), "]\n"));
-    });
-    AddText(text, DrawingText(package_, PartOfKind(links, "drawing"), sheet.name));
+    if (!text.empty()) text += '\n';
+    AddText(text, SheetText(sheet, has_cells));
   }
   return has_cells ? text : "";
 }

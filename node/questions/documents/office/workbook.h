@@ -28,10 +28,10 @@ class Workbook {
   Workbook(Package& package, const std::string& part);
 
   const std::vector<Sheet>& sheets() const { return sheets_; }
-  // Leaves out empty rows. `values` can be null.
+  // For a table. It has hidden rows and columns too, but no empty rows. `values` can be null.
   void ReadRows(const Sheet& sheet, SheetValues* values,
                 const std::function<void(const Row&)>& visit);
-  // All sheets with their comments and links, for a question.
+  // For a question: the cells that Excel shows, with their comments and links.
   std::string Text();
 
  private:
@@ -43,6 +43,8 @@ class Workbook {
   void ReadFormats(const std::string& part);
   std::string Shown(const Element& cell) const;
   void FillRow(const Sheet& sheet, const Element& stored, Row& row);
+  void ClearHiddenByFormat(const Sheet& sheet, const Element& stored, Row& row);
+  std::string SheetText(const Sheet& sheet, bool& has_cells);
   SheetCell Stored(const Element& cell) const;
   void KeepValues(const Element& stored, const Row& row, SheetValues& values) const;
   void ReadColumns(const Sheet& sheet, const Element& list, SheetValues* values);
