@@ -10,6 +10,22 @@
 namespace decentd {
 namespace {
 
+// The messages after the answer only trigger a check. They must have no material for it.
+absl::Status CheckTrigger(const ChatRequest& request) {
+  constexpr size_t kMaxTriggerBytes = 1 << 10;
+  const std::vector<ChatMessage>& messages = request.text();
+  size_t bytes = 0;
+  for (size_t i = LastStep(messages); i < messages.size(); ++i) bytes += messages[i].content.size();
+  if (!request.attaches_after_answer && bytes <= kMaxTriggerBytes) return absl::OkStatus();
+  return InvalidArgument(
+      "cannot check: the members do not receive your messages after the answer, but these have ",
+      request.attaches_after_answer
+          ? "an attachment"
+          : Concat(bytes, " bytes, and the limit is ", kMaxTriggerBytes),
+      ". Replace them with a short message, such as \"Check it\". Put a file before the answer, or "
+      "into the system prompt, as Open WebUI does with RAG_SYSTEM_CONTEXT=true. No model was asked");
+}
+
 void TurnIntoCheck(const Roster& roster, ChatRequest& request) {
   const auto require = [](const absl::Status& status, const char* param) {
     if (status.ok()) return;
@@ -21,7 +37,9 @@ void TurnIntoCheck(const Roster& roster, ChatRequest& request) {
   if (request.text().back().content == kAskForSummary) {
     require(InvalidArgument("a check cannot compact a conversation; use another model"), "model");
   }
+  const absl::Status trigger = CheckTrigger(request);
   require(AskToCheck(request), "messages");
+  require(trigger, "messages");
   require(CheckHasEnoughMembers(roster, request), "members");
   request.approval.reset();  // the user's last message only triggers the check
 }

@@ -78,11 +78,17 @@ void MessageDraft::AddCall(std::string id, std::string name, std::string argumen
       {std::move(id), std::move(name), arguments.empty() ? "{}" : std::move(arguments)});
 }
 
+void MessageDraft::NoteAttachment() {
+  if (builder_ != nullptr) builder_->NoteAttachment();
+}
+
 void MessageDraft::AddPicture(const Param& part, std::string_view base64) {
+  NoteAttachment();
   AddPictureBytes(part, BytesOfBase64(base64));
 }
 
 void MessageDraft::AddFile(const Param& part, std::string_view name, std::string_view base64) {
+  NoteAttachment();
   std::string bytes = BytesOfBase64(base64);
   if (bytes.empty()) {
     return LeaveOut(part,
@@ -128,6 +134,7 @@ void MessageDraft::LeaveOutUnusable(const Param& part, std::string_view label,
 
 void MessageDraft::LeaveOut(const Param& part, std::string_view advice) {
   if (is_new_) part.Unsupported(advice);
+  NoteAttachment();
   AddText(kMissingPart);
   part.Ignore();
 }
@@ -176,6 +183,7 @@ void MessageBuilder::Insert(ChatMessage message, const Param& call_id) {
     if (message.role == "assistant") before_empty_reply_ = messages_.size();
     return;  // some clients keep empty turns, for example of an interrupted reply
   }
+  if (message.role == "assistant") attaches_after_answer_ = false;
   CountBytes(message.content.size());
   for (const Image& image : message.images) CountBytes(image.bytes.size());
   const bool continues = !messages_.empty() && Continues(messages_.back(), message);
@@ -217,6 +225,7 @@ void MessageBuilder::Finish(const char* to_continue, const Param& cache_hint,
   if (!context_.only_counts) EndWithQuestion(to_continue, cache_hint);
   request.SetText(std::move(text_));
   request.asks_about_picture = asks_about_picture_;
+  request.attaches_after_answer = attaches_after_answer_;
 }
 
 void MessageBuilder::EndWithQuestion(const char* to_continue, const Param& cache_hint) {

@@ -38,6 +38,8 @@ class MessageDraft {
   void AddPicture(const Param& part, std::string_view base64);
   // A text, PDF or picture. `name` can be empty. Unusable files are left out with a warning.
   void AddFile(const Param& part, std::string_view name, std::string_view base64);
+  // For a document whose text the client has extracted. The other methods call it themselves.
+  void NoteAttachment();
   // Rejects a part that models cannot receive. Agents repeat earlier messages and cannot change the
   // results of tools, so a note replaces the part there.
   void LeaveOut(const Param& part, std::string_view advice);
@@ -82,6 +84,7 @@ class MessageBuilder {
   bool HasCall(const std::string& id) const { return open_.contains(id); }
 
   void NoteQuestionsPicture() { asks_about_picture_ = true; }
+  void NoteAttachment() { attaches_after_answer_ = true; }
   // Before the first answer, an unusable file in any message is an error. Finish calls `refuse`.
   void RefuseInFirstTurn(std::function<void()> refuse) { refuse_first_turn_ = std::move(refuse); }
   // For a summary, which replaces earlier answers.
@@ -113,6 +116,7 @@ class MessageBuilder {
   bool ends_with_call_ = false;    // in the order of the client
   size_t before_empty_reply_ = 0;  // the messages before the assistant's last empty turn
   bool asks_about_picture_ = false, is_first_turn_ = true;
+  bool attaches_after_answer_ = false;
   std::function<void()> refuse_first_turn_;
 };
 

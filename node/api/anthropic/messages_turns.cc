@@ -62,8 +62,10 @@ void ReadBlock(const Param& block, MessageDraft& draft) {
     draft.AddPicture(
         block, source["type"].Text() == "base64" ? source["data"].Text() : std::string_view());
   } else if (type == "document") {
+    draft.NoteAttachment();
     ReadDocumentBlock(block, draft);
   } else if (type == "search_result") {
+    draft.NoteAttachment();
     draft.AddText(block["title"].String());
     draft.AddText(block["source"].String());
     ReadBlocks(block["content"], draft);

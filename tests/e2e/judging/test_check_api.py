@@ -7,9 +7,10 @@ from dose_members import GIVEN, QUESTION, DoseMembers, given
 from fake_model import ANSWER, JUDGE
 from http_cluster import CHAT, KEY, HttpCluster, authorized, error_code, question
 from page_writers import content
+from picture_files import png
 from programs import decentctl_json
 from ranking_models import RankingModels, rank_only
-from sdk_clients import MISSING, official_clients, user
+from sdk_clients import MISSING, Chat, Messages, Responses, data_url, official_clients, part_for, user
 
 CHECK = "decent-check"
 THREE = ["alice", "bob", "carol"]
@@ -147,6 +148,33 @@ class Checks(Council):
         compacted = self.cluster.call("POST", "/v1/responses/compact", body)[2]
         self.assertEqual(error_code(compacted), "cannot_check")
         self.assertEqual(self.models.requests, [])
+
+    def test_material_after_the_answer_is_never_ignored(self):
+        def send(client, *last):
+            messages = [user(QUESTION), given(5), *last]
+            body = {"model": CHECK, "input" if client is Responses else "messages": messages}
+            return self.cluster.call("POST", client.path, {**body, "max_tokens": 2000})
+
+        text = {"type": "text", "text": "5 mg"}
+        further = {
+            Chat: [{"type": "file", "file": {"file_id": "1"}}, {"type": "input_audio"}],
+            Responses: [{"type": "input_file", "file_url": "https://example.org/a.pdf"}],
+            Messages: [
+                {"type": "document", "source": {"type": "text", "data": "5 mg"}},
+                {"type": "document", "source": {"type": "content", "content": [text]}},
+                {"type": "search_result", "title": "a", "source": "b", "content": [text]},
+            ],
+        }
+        for client, parts in further.items():
+            picture = client.picture(None, data_url(png(1, 1)))
+            contents = [[part] for part in (*parts, picture, part_for(client, b"5 mg"))]
+            for material in (*contents, "x" * 1025):
+                with self.subTest(client.path, material=material):
+                    status, _, reply = send(client, user(material), user("Check it"))
+                    self.assertEqual((status, self.models.requests), (400, []))
+                    self.assertIn("RAG_SYSTEM_CONTEXT", reply["error"]["message"])
+        self.assertEqual(send(Chat, user("x" * 1024))[0], 200)
+        self.chat(user([part_for(Chat, b"5 mg")]), QUESTION, given(5), "Check it")
 
     @unittest.skipIf(MISSING, MISSING)
     def test_each_official_client_receives_the_findings(self):
