@@ -20,7 +20,7 @@ namespace decentd {
 
 struct HttpRequest {
   std::string method;  // "GET"; HEAD is shown as GET
-  std::string path;    // as sent, without what stands behind '?'
+  std::string path;    // without repeated slashes, and without what stands behind '?'
   std::string query;   // what stands there
   // Headers, empty where absent.
   std::string host, authorization, content_type, last_event_id, idempotency_key, origin;

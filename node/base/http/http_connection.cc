@@ -97,6 +97,9 @@ void HttpConnection::OnHeader(Error error) {
   const size_t mark = target.find('?');
   request_.method = Text(message.method_string());
   request_.path = target.substr(0, mark);
+  // Clients append "/models" also to a base URL that ends with a slash.
+  const auto both_slashes = [](char one, char next) { return one == '/' && next == '/'; };
+  request_.path.erase(std::ranges::unique(request_.path, both_slashes).begin(), request_.path.end());
   if (mark != std::string::npos) request_.query = target.substr(mark + 1);
   request_.host = Text(message[http::field::host]);
   request_.authorization = Text(message[http::field::authorization]);

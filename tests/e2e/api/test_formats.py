@@ -65,6 +65,22 @@ class Formats(SharedCluster):
                 query = base64.b64decode(reply.extras["receipt"]["query"])
                 self.assertEqual(hashlib.sha256(query).hexdigest(), report["round_id"])
 
+    def test_repeated_slashes_count_as_one(self):
+        def call(method, path, body=None):
+            status, _, reply = self.cluster.call(method, path, body, Authorization=f"Bearer {KEY}")
+            return status, set(reply)
+
+        for client in self.clients:
+            turns = "input" if client is self.responses else "messages"
+            body = {"model": "decent:alice", "max_tokens": 2000, turns: QUESTION}
+            status, fields = call("POST", "/" + client.path.replace("/", "//"), body)
+            self.assertEqual((status, "decent" in fields), (200, True), client.path)
+            # An error keeps the form of its API.
+            self.assertEqual(call("POST", "/" + client.path, {}), call("POST", client.path, {}))
+        for path in "/v1//models", "//v1/models", "/v1/models//decent", "/v1//rounds?limit=1":
+            self.assertEqual(call("GET", path)[0], 200, path)
+            self.assertEqual(self.cluster.call("GET", path)[0], 401, path)
+
     def test_a_tool_loop_of_five_steps_that_sends_the_progress_back(self):
         for client in self.clients:
             with self.subTest(client.path):
