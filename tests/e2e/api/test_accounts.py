@@ -72,10 +72,13 @@ class Accounts(unittest.TestCase):
         self.node.daemon = shutil.copy(program("decentd"), self.cluster.directory)
         self.host = "127.0.0.1"
 
-    def start(self, user=NODE_USER, sandbox=()):
+    def prepare(self, user, sandbox):
         subprocess.run(["chown", "-R", f"{user}:{user}", self.node.directory], check=True)
         become = "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups"
         self.node.launcher = [*sandbox, *become]
+
+    def start(self, user=NODE_USER, sandbox=()):
+        self.prepare(user, sandbox)
         self.cluster.start()
 
     def start_in_sandbox(self, user):
@@ -138,6 +141,20 @@ class Accounts(unittest.TestCase):
         self.node.resume()
         wait_until(lambda: refusals() > before, "the node refuses", explain=self.node.last_log)
         self.assertEqual(self.models.requests.count((0, ANSWER)), asked)
+
+    def test_without_any_list_of_sockets_the_refusal_names_a_key(self):
+        """As under WSL 1."""
+        if subprocess.run(["unshare", "--mount", "true"], check=False).returncode != 0:
+            self.skipTest("the test needs the right to mount a tmpfs")
+        hide = 'mount -t tmpfs none /proc/$$/net && exec "$@"'
+        without_tables = "unshare", "--mount", "sh", "-c", hide, "sh"
+        self.prepare(NODE_USER, (*without_tables, "python3", "-c", WITHOUT_NETLINK))
+        self.node.start()
+        wait_until(lambda: "ready:" in self.node.log_text(), "the node listens")
+        for user in NODE_USER, OTHER_USER:
+            self.assertEqual(self.call(user), REFUSED)
+        with self.send(NODE_USER, "/v1/rounds") as client, client.makefile("rb") as reply:
+            self.assertIn(b"access add me --scope all", reply.read())
 
     def test_a_key_admits_another_account(self):
         self.cluster.require_keys(self.node, {KEY: ""})
