@@ -120,10 +120,36 @@ size_t LastLineOf(std::string_view text) {
 // ISO-2022 has only bytes of ASCII, and begins each run of wide characters with this escape.
 constexpr std::string_view kIso2022Escape = "\x1B$";
 
+// Whether UTF-8 remains without a part of a character at each end, as after `tail -c` or `head -c`.
+// Cuts can also lie within the text, if they are fewer than its whole characters outside ASCII.
+bool IsCutUtf8(std::string_view bytes) {
+  constexpr size_t kMaxPartBytes = 3;
+  const auto continues = [](char byte) { return (static_cast<uint8_t>(byte) & 0xC0) == 0x80; };
+  for (size_t i = 0; i < kMaxPartBytes && !bytes.empty() && continues(bytes.front()); ++i) {
+    bytes.remove_prefix(1);
+  }
+  size_t whole = 0, invalid = 0;
+  while (!bytes.empty()) {
+    const size_t length = Utf8CharacterLength(bytes);
+    const bool is_last_part = length == 0 && bytes.size() <= kMaxPartBytes &&
+                              static_cast<uint8_t>(bytes.front()) >= 0xC2 &&
+                              std::ranges::all_of(bytes.substr(1), continues);
+    if (is_last_part) break;
+    whole += length > 1 ? 1 : 0;
+    invalid += length == 0 ? 1 : 0;
+    bytes.remove_prefix(std::max<size_t>(length, 1));
+  }
+  return invalid == 0 || invalid < whole;
+}
+
 // The messages of all errors end with the remedy, so that a command can add its option.
 absl::Status WrongEncodingError(std::string_view text_before, std::string_view encoding,
-                                bool has_mark) {
+                                bool has_mark, bool is_cut = false) {
   const std::string problem = Concat("is not ", encoding, " in line ", LastLineOf(text_before));
+  if (is_cut) {
+    return {has_mark ? absl::StatusCode::kDataLoss : absl::StatusCode::kOutOfRange,
+            Concat(problem, kCutCharacter, ". Get it again, or save it as UTF-8")};
+  }
   if (has_mark) {
     return absl::DataLossError(problem +
                                ", despite its byte order mark. Get it again, or save it as UTF-8");
@@ -139,7 +165,8 @@ absl::StatusOr<std::string> Convert(std::string_view bytes, std::string_view enc
   // iconv also accepts values above U+10FFFF.
   const size_t valid = ValidUtf8Bytes(read->text);
   if (read->is_whole && valid == read->text.size()) return std::move(read->text);
-  return WrongEncodingError(std::string_view(read->text).substr(0, valid), encoding, has_mark);
+  return WrongEncodingError(std::string_view(read->text).substr(0, valid), encoding, has_mark,
+                            encoding == kUtf8Name && IsCutUtf8(bytes));
 }
 
 // Random bytes are valid in many encodings, but a tenth of them are control characters.

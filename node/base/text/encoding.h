@@ -17,10 +17,13 @@ struct DecodedText {
 
 // The encoding is that of the byte order mark, or else `encoding`, or else UTF-8. If `encoding`
 // names UTF-8, invalid bytes are replaced. The messages follow the text's name:
-//   OUT_OF_RANGE      the data is binary, or a line has another encoding
+//   OUT_OF_RANGE      the data is binary, or a line has another encoding or a cut character
 //   DATA_LOSS         a line contradicts the byte order mark
 //   INVALID_ARGUMENT  as for CheckEncodingName
 absl::StatusOr<DecodedText> DecodeText(std::string_view bytes, std::string_view encoding = "");
+
+// In an error of DecodeText, this follows the line if the other bytes are UTF-8.
+inline constexpr char kCutCharacter[] = ", where a character seems to be cut";
 
 // Accepts the names of iconv, and the usual ones of Python.
 absl::Status CheckEncodingName(std::string_view encoding);

@@ -119,6 +119,18 @@ class TextEncodings(SharedCluster):
         labels = "batch", "rows.csv", "--prompt", "{text}", "--labels-file", "in"
         self.assertIn("in:2", self.run_with(cut, *labels, "--encoding=utf-8", expect=USAGE).stderr)
 
+    def test_the_advice_for_a_cut_log_begins_with_utf8(self):
+        def first_advice(content):
+            error = self.run_with(content, "ask", "--file=in", expect=USAGE).stderr
+            return error.split("--encoding ")[1].split()[0].rstrip(",")
+
+        log = "😀 failed\nKöln, Zürich, 日本".encode()
+        within = log.replace(b"failed", b"\xe6\x97")
+        for cut in log[1:], log[3:9], log[:-1], log[2:-2], within, b"\xef\xbb\xbf" + log[:-1]:
+            self.assertEqual(first_advice(cut), "utf-8", cut)
+        for other in "Grüße aus Köln".encode("cp1252"), "你好，世界和平".encode("gbk"):
+            self.assertEqual(first_advice(other), "windows-1252", other)
+
     def test_a_wrong_name_is_an_error_also_where_no_text_needs_it(self):
         for command, content, _ in readers("text"):
             for name in "klingon", "utf-8//IGNORE":

@@ -25,7 +25,13 @@ absl::Status ErrorOfUserText(std::string_view name, const absl::Status& error,
       RE2::FullMatch(MessageOf(error), with_line, &start, &line, &rest)) {
     message = Concat(":", line, " ", start, rest);
   }
-  if (encoding && absl::IsOutOfRange(error)) {
+  const size_t cut = message.find(kCutCharacter);
+  if (encoding && encoding->empty() && cut != std::string::npos) {
+    message.replace(cut, std::string::npos, kCutCharacter);
+    message +=
+        ". Pass --encoding utf-8 to replace only this character. For another encoding, name it, "
+        "such as windows-1252";
+  } else if (encoding && absl::IsOutOfRange(error)) {
     const bool may_be_wide = ContainsAny(message, {"UTF-16", "byte order"});
     Append(message, ", or pass --encoding ",
            may_be_wide ? "utf-16le, utf-16be, ..." : "windows-1252, gbk, cp932, ...");
