@@ -19,11 +19,11 @@ absl::Status CheckTrigger(const ChatRequest& request) {
   if (!request.attaches_after_answer && bytes <= kMaxTriggerBytes) return absl::OkStatus();
   return InvalidArgument(
       "cannot check: the members do not receive your messages after the answer, but these have ",
-      request.attaches_after_answer
-          ? "an attachment"
-          : Concat(bytes, " bytes, and the limit is ", kMaxTriggerBytes),
+      request.attaches_after_answer ? "an attachment"
+                                    : Concat(bytes, " bytes, and the limit is ", kMaxTriggerBytes),
       ". Replace them with a short message, such as \"Check it\". Put a file before the answer, or "
-      "into the system prompt, as Open WebUI does with RAG_SYSTEM_CONTEXT=true. No model was asked");
+      "into the system prompt, as Open WebUI does with RAG_SYSTEM_CONTEXT=true. No model was "
+      "asked");
 }
 
 void TurnIntoCheck(const Roster& roster, ChatRequest& request) {

@@ -57,11 +57,11 @@ struct ChatRequest : InquiryRequest {
   std::string model;  // as the client wrote it
   bool with_report = true, with_receipt = false, with_progress = false, with_notes = false;
   bool with_thoughts = false;        // the client reads those of a solo
-  bool attaches_after_answer = false;  // a file, picture or document follows the last answer
   std::vector<std::string> ignored;  // parameters without an effect
   Json warnings = Json::array();     // about its files and tools
   OnWithheld on_withheld = OnWithheld::kDefault;
   std::optional<Approval> approval{};
+  bool attaches_after_answer = false;  // a file, picture or document follows the last answer
   // `reply` and the stream's Decided throw Refused if the format cannot use the result.
   std::function<std::string(const RoundResult&)> reply;  // null if the route does not wait
   std::shared_ptr<StreamFormat> stream;                  // if set, it replaces `reply`

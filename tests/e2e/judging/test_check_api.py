@@ -10,7 +10,16 @@ from page_writers import content
 from picture_files import png
 from programs import decentctl_json
 from ranking_models import RankingModels, rank_only
-from sdk_clients import MISSING, Chat, Messages, Responses, data_url, official_clients, part_for, user
+from sdk_clients import (
+    MISSING,
+    Chat,
+    Messages,
+    Responses,
+    data_url,
+    official_clients,
+    part_for,
+    user,
+)
 
 CHECK = "decent-check"
 THREE = ["alice", "bob", "carol"]

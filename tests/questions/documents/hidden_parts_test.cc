@@ -31,10 +31,20 @@ std::string OfficeFile(const std::string& main, NamedParts parts) {
   links = Concat("<r>", links, "</r>");
   const auto part = [&](const char* name) -> office::NewPart { return {name, parts[name]}; };
   const std::string start = Concat("<r>", link("main", "officeDocument"), "</r>");
-  return office::Packed({{"_rels/.rels", start}, {"_rels/main.rels", links},
-                         {"_rels/inner.rels", links}, {"main", main}, part("inner"), part("other"),
-                         part("styles"), part("settings"), part("header"), part("footnotes"),
-                         part("comments"), part("drawing"), part("diagramData"), part("numbering")});
+  return office::Packed({{"_rels/.rels", start},
+                         {"_rels/main.rels", links},
+                         {"_rels/inner.rels", links},
+                         {"main", main},
+                         part("inner"),
+                         part("other"),
+                         part("styles"),
+                         part("settings"),
+                         part("header"),
+                         part("footnotes"),
+                         part("comments"),
+                         part("drawing"),
+                         part("diagramData"),
+                         part("numbering")});
 }
 
 std::string TextOfFile(const std::string& file) {
@@ -98,9 +108,11 @@ TEST(HiddenParts, WordHidesThemInEachWay) {
       {ParagraphOf(run, R"(<pStyle w:val="a"/>)"), {{"styles", StyleOf("", vanish)}}},
       {text, {{"styles", StyleOf(R"(w:type="paragraph" w:default="1")", vanish)}}},
       {text, {{"styles", StyleOf(R"(w:type="character" w:default="1")", vanish)}}},
-      {text, {{"styles", "<s><docDefaults><rPrDefault>" + vanish + "</rPrDefault></docDefaults></s>"}}},
+      {text,
+       {{"styles", "<s><docDefaults><rPrDefault>" + vanish + "</rPrDefault></docDefaults></s>"}}},
       {table, {{"styles", StyleOf("", vanish)}}},
-      {table, {{"styles", StyleOf("", R"(<tblStylePr w:type="firstRow">)" + vanish + "</tblStylePr>")}}},
+      {table,
+       {{"styles", StyleOf("", R"(<tblStylePr w:type="firstRow">)" + vanish + "</tblStylePr>")}}},
       {"<tbl><tr><trPr><hidden/></trPr><tc>" + text + "</tc></tr></tbl>"},
       {"<tbl><tr><tc><tcPr><vMerge/></tcPr>" + text + "</tc></tr></tbl>"},
       {ParagraphOf(R"(<anchor><docPr hidden="1"/>)" + box + "</anchor>")},
@@ -157,8 +169,9 @@ TEST(HiddenParts, AHiddenClauseHasNoNumber) {
   const std::string item = R"(<numPr><numId w:val="1"/></numPr>)";
   const NamedParts list = {{"numbering", R"(<n><num w:numId="1"><lvl w:ilvl="0"><start w:val="1"/>)"
                                          R"(<lvlText w:val="%1."/></lvl></num></n>)"}};
-  const std::string body = ParagraphOf(RunOf("secret", "<vanish/>"), item + "<rPr><vanish/></rPr>") +
-                           ParagraphOf(RunOf("Rent"), item);
+  const std::string body =
+      ParagraphOf(RunOf("secret", "<vanish/>"), item + "<rPr><vanish/></rPr>") +
+      ParagraphOf(RunOf("Rent"), item);
   EXPECT_EQ(TextOfFile(WordFile(body, list)), Concat("shown\n1. Rent\n", kLeftOut));
 }
 
@@ -191,7 +204,8 @@ std::string CellOf(const std::string& text, const std::string& attributes = "") 
   return Concat("<c ", attributes, "><is><t>", text, "</t></is></c>");
 }
 
-std::string ExcelFile(const std::string& sheet, NamedParts parts = {}, const std::string& more = "") {
+std::string ExcelFile(const std::string& sheet, NamedParts parts = {},
+                      const std::string& more = "") {
   parts["inner"] = Concat("<worksheet>", sheet, "</worksheet>");
   return OfficeFile(Concat(R"(<workbook><sheet name="A" r:id="inner"/>)", more, "</workbook>"),
                     parts);
@@ -203,16 +217,17 @@ TEST(HiddenParts, ExcelHidesThemInEachWay) {
   const std::string empty_hidden = first + R"(<row hidden="1"/>)";
   const std::string shape = "<sp>" + ParagraphOf(RunOf("secret")) + "</sp>";
   const auto format = [](const std::string& code) {
-    return NamedParts{{"styles", Concat(R"(<s><numFmts><numFmt numFmtId="200" formatCode=")", code,
-                                        R"("/></numFmts><cellXfs><xf/><xf numFmtId="200"/>)",
-                                        "</cellXfs></s>")}};
+    return NamedParts{
+        {"styles", Concat(R"(<s><numFmts><numFmt numFmtId="200" formatCode=")", code,
+                          R"("/></numFmts><cellXfs><xf/><xf numFmtId="200"/>)", "</cellXfs></s>")}};
   };
   const HidingCase cases[] = {
       {first + R"(<row hidden="true">)" + secret + "</row>"},
       {first + R"(<row ht="0.0">)" + secret + "</row>"},
       {R"(<cols><col min="2" max="9" hidden="1"/></cols>)" + both},
       {R"(<cols><col min="2" max="2" width="0.00"/></cols>)" + both},
-      {R"(<sheetFormatPr defaultColWidth="0"/><cols><col min="1" max="1" width="9"/></cols>)" + both},
+      {R"(<sheetFormatPr defaultColWidth="0"/><cols><col min="1" max="1" width="9"/></cols>)" +
+       both},
       {both + R"(<mergeCell ref="A1:B1"/>)"},
       {first + R"(<row hidden="1">)" + secret + R"(</row><mergeCell ref="A2:B2"/>)"},
       {"<row>" + shown + CellOf("secret", R"(s="1")") + "</row>", format(";;;")},
@@ -238,7 +253,8 @@ TEST(HiddenParts, ExcelHidesThemInEachWay) {
   }
   const std::string with_text = "<row>" + CellOf("kept", R"(s="1")") + "</row>";
   for (const char* code : {";;;@", ";;", "0;0;0;General"}) {
-    EXPECT_EQ(TextOfFile(ExcelFile(with_text, format(code))), "[Sheet \"A\"]\n1 | kept |\n") << code;
+    EXPECT_EQ(TextOfFile(ExcelFile(with_text, format(code))), "[Sheet \"A\"]\n1 | kept |\n")
+        << code;
   }
 }
 
@@ -255,7 +271,8 @@ TEST(HiddenParts, AQuestionHasExactlyTheShownCellsAndATableHasAll) {
     const auto rows = random() % 32, columns = random() % 32;  // bits of the hidden ones
     std::string sheet = "<cols>";
     for (int i = 0; i < kSide; ++i) {
-      Append(sheet, "<col min=\"", i + 1, "\" max=\"", i + 1, "\" hidden=\"", columns >> i & 1, "\"/>");
+      Append(sheet, "<col min=\"", i + 1, "\" max=\"", i + 1, "\" hidden=\"", columns >> i & 1,
+             "\"/>");
     }
     sheet += "</cols>";
     for (int row = 0; row < kSide; ++row) {

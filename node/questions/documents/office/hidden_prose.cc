@@ -38,7 +38,9 @@ std::vector<std::string> RegionsOf(const StyleScope& cell) {
   unsigned bits = 0;  // the older form of the attributes
   const std::string& digits = look.Get(":val");
   std::from_chars(digits.data(), digits.data() + digits.size(), bits, 16);
-  const auto has = [&](const char* name, unsigned bit) { return look.Flag(name, (bits & bit) != 0); };
+  const auto has = [&](const char* name, unsigned bit) {
+    return look.Flag(name, (bits & bit) != 0);
+  };
   const bool has_top = has(":firstRow", 0x20), has_left = has(":firstColumn", 0x80);
   const bool top = has_top && cell.row == 0, left = has_left && cell.column == 0;
   const bool bottom = has(":lastRow", 0x40) && cell.row + 1 == cell.rows;

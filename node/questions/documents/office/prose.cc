@@ -141,10 +141,9 @@ class Prose {
       AddText(text, !shows || shows(element) ? Of(element) : LeaveOut(element));
     };
     package_.Read(part,
-                         {"p", "tbl", "altChunk", "AlternateContent", "footnote", "endnote",
-                          "comment", "cm", "sp", "grpSp", "pic", "graphicFrame", "twoCellAnchor",
-                          "sectPr"},
-                         add);
+                  {"p", "tbl", "altChunk", "AlternateContent", "footnote", "endnote", "comment",
+                   "cm", "sp", "grpSp", "pic", "graphicFrame", "twoCellAnchor", "sectPr"},
+                  add);
     return text;
   }
 
@@ -189,7 +188,8 @@ class Prose {
   // Returns the empty text that replaces the element.
   std::string LeaveOut(const Element& e) {
     const auto is = [&](auto... names) { return ((e.name == names) || ...); };
-    if (is("relIds") && links_.contains(e.Get(":dm"))) hidden_parts.insert(links_[e.Get(":dm")].part);
+    if (is("relIds") && links_.contains(e.Get(":dm")))
+      hidden_parts.insert(links_[e.Get(":dm")].part);
     const bool is_text = is("t", "delText", "text") && !IsBlank(e.text);
     if (is_text || is("sym", "ffData", "pic", "imagedata", "chart", "oleObj")) {
       ++counts_.hidden;
@@ -402,8 +402,8 @@ class Prose {
   ListNumbers numbers_;
   StyleScope scope_;
   Counts counts_;
-  std::string symbol_font_;          // of the current run, or empty
-  Links links_;                      // of the current part
+  std::string symbol_font_;  // of the current run, or empty
+  Links links_;              // of the current part
   std::vector<OpenField> fields_;
   std::map<std::string, std::map<size_t, size_t>> notes_;
 };

@@ -63,8 +63,7 @@ void ShownCells::AddColumns(const Element& list) {
   hidden_columns_.resize(kMaxSheetColumns + 1);
   for (const Element& columns : list.children) {
     const size_t first = std::clamp<size_t>(columns.Number("min"), 1, kMaxSheetColumns);
-    const size_t count =
-        std::clamp(columns.Number("max"), first, kMaxSheetColumns) - first + 1;
+    const size_t count = std::clamp(columns.Number("max"), first, kMaxSheetColumns) - first + 1;
     CountSteps(count);
     std::fill_n(hidden_columns_.begin() + static_cast<std::ptrdiff_t>(first), count,
                 IsHiddenLine(columns));

@@ -315,17 +315,16 @@ std::string Workbook::SheetText(const Sheet& sheet, bool& has_cells) {
   ShownCells cells(package_, sheet.name);
   std::vector<Element> hyperlinks;
   // Merged ranges follow the rows, so they need a reading of their own.
-  package_.Read(sheet.part, {"sheetFormatPr", "cols", "mergeCell", "hyperlink"},
-                [&](const Element& element) {
-                  if (element.name == "mergeCell") {
-                    package_.Warn("merged_cells", kHasMergedCells,
-                                  PlaceIn(sheet, element.Get("ref")));
-                  }
-                  if (element.name != "hyperlink") return cells.AddLayout(element);
-                  if (element.Get(":id").empty()) return;
-                  hyperlinks.push_back(element);
-                  CheckLimit(hyperlinks.size(), kMaxHyperlinks, "links");
-                });
+  package_.Read(
+      sheet.part, {"sheetFormatPr", "cols", "mergeCell", "hyperlink"}, [&](const Element& element) {
+        if (element.name == "mergeCell") {
+          package_.Warn("merged_cells", kHasMergedCells, PlaceIn(sheet, element.Get("ref")));
+        }
+        if (element.name != "hyperlink") return cells.AddLayout(element);
+        if (element.Get(":id").empty()) return;
+        hyperlinks.push_back(element);
+        CheckLimit(hyperlinks.size(), kMaxHyperlinks, "links");
+      });
   Row row;
   package_.Read(sheet.part, {"row", "oleObjects", "controls"}, [&](const Element& element) {
     if (element.name != "row") return package_.Warn("unread_content", kHasObjects, sheet.name);
