@@ -65,10 +65,10 @@ say_proxy_hint() {
 # ask_and_verify QUESTION: asks the council, and verifies the proof offline. Sets outcome: 0 for an
 # answer, 2 if the council agreed that the round failed.
 ask_and_verify() {
-  local round bundle status=0 form=()
+  local round bundle status=0 form=() own=${XDG_CONFIG_HOME:-$HOME/.config}/decentd
   printf 'Question: %s\n\n' "$1"
   # Each advised command would repeat the flag, which the user's default council does not need.
-  [[ $client_config -ef ${XDG_CONFIG_HOME:-$HOME/.config}/decentd/local-council ]] ||
+  [[ $client_config -ef $own/local-council && (! -e $own/client.yaml || -e $own/prefer-local-council) ]] ||
     form=(--config "$client_config")
   DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --id-file "$dir/run/round" \
     "${form[@]}" -- "$1" </dev/null || status=$?

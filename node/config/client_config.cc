@@ -32,7 +32,10 @@ absl::StatusOr<LoadedClientConfig> ParseClientConfig(std::string_view text,
   reader.Strings("nodes", config.nodes, Need::kRequired);
   reader.Path("roster", config.roster, Need::kOptional);
   reader.AnyStrings("earlier_rosters", config.earlier_rosters);
-  for (std::string& path : config.earlier_rosters) path = RelativeTo(file, path);
+  for (std::string& path : config.earlier_rosters) {
+    reader.RefuseHomePath("earlier_rosters", path);
+    path = RelativeTo(file, path);
+  }
   reader.Path("key", config.key, Need::kRequired);
   reader.Path("passphrase_file", config.passphrase_file, Need::kOptional);
   reader.Path("api_key_file", config.api_key_file, Need::kOptional);
@@ -93,6 +96,11 @@ std::string LocalClientLink(const Environment& environment) {
   return directory.empty() ? "" : directory + "/local-council";
 }
 
+std::string LinkPreferenceMark(const Environment& environment) {
+  const std::string directory = UserConfigDirectory(environment);
+  return directory.empty() ? "" : directory + "/prefer-local-council";
+}
+
 absl::StatusOr<std::string> FindClientConfig(const std::string& flag,
                                              const Environment& environment) {
   if (!flag.empty()) return flag;
@@ -100,7 +108,9 @@ absl::StatusOr<std::string> FindClientConfig(const std::string& flag,
   if (variable && !variable->empty()) return *variable;
   const std::string directory = UserConfigDirectory(environment);
   const std::string path = Concat(directory, "/", kFileName);
-  if (!directory.empty() && IsThere(path)) return path;
+  const bool prefers_link =
+      IsThere(LinkPreferenceMark(environment)) && IsThere(LocalClientLink(environment));
+  if (!directory.empty() && IsThere(path) && !prefers_link) return path;
   return absl::NotFoundError(Concat("found no ", directory.empty() ? "home folder" : path,
                                     "; run 'decentctl up' to start a council. For an existing one, "
                                     "run 'decentctl join' or 'decentctl client init', or set "

@@ -42,11 +42,13 @@ std::string UserDirectory(const Environment& environment, const std::string& var
 // $XDG_CONFIG_HOME/decentd or ~/.config/decentd. Empty if there is no home folder.
 std::string UserConfigDirectory(const Environment& environment);
 
-// The link to the client.yaml of the last `decentctl up` or `join`. Empty without a home folder.
+// The link to the client.yaml of `decentctl up` or `join`. Empty without a home folder.
 std::string LocalClientLink(const Environment& environment);
+// An empty file, by which the user prefers that link to client.yaml in UserConfigDirectory.
+std::string LinkPreferenceMark(const Environment& environment);
 
 // The first of: `flag` (--config), $DECENTD_CLIENT_CONFIG, and client.yaml in UserConfigDirectory
-// if it exists. NOT_FOUND has the next step.
+// if it exists, unless the user prefers the link. NOT_FOUND has the next step.
 absl::StatusOr<std::string> FindClientConfig(const std::string& flag,
                                              const Environment& environment);
 

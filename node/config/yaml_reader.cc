@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/base/text/nearest_word.h"
+#include "node/base/text/home_path.h"
 #include "node/base/text/text.h"
 #include "node/config/files.h"
 #include "node/config/units.h"
@@ -129,8 +130,13 @@ void MapReader::String(std::string_view key, std::string& out, Need need) {
   Note(key, out);
 }
 
+void MapReader::RefuseHomePath(std::string_view key, const std::string& path) {
+  if (const std::string problem = HomePathProblem(path); !problem.empty()) ProblemAt(key, problem);
+}
+
 void MapReader::Path(std::string_view key, std::string& out, Need need) {
   ReadString(key, out, need);
+  RefuseHomePath(key, out);
   out = RelativeTo(report_.file(), out);
   Note(key, out);
 }

@@ -65,6 +65,8 @@ class MapReader {
   void String(std::string_view key, std::string& out, Need need);
   // A relative path is relative to the folder of the report's file.
   void Path(std::string_view key, std::string& out, Need need);
+  // For a path that another method has read. See HomePathProblem.
+  void RefuseHomePath(std::string_view key, const std::string& path);
   void Bool(std::string_view key, bool& out, Need need);
   // `min` and `max` are inclusive, here and below.
   template <class Integer>

@@ -178,7 +178,7 @@ class Nodes(InRepository):
         other = self.home.path / "other"
         self.addCleanup(self.home.run, "down", "--dir", other)
         self.home.run("up", *THREE, "--dir", other, "--port-base", free_base(PORTS))
-        self.home.up(*THREE)
+        self.home.up(*THREE, "--make-default")
         node = other / "nodes/node2"
         self.assertEqual(self.home.json("status")["folder"], str(self.home.council))
         status = json.loads(self.here("status", "--json", folder=node).stdout)

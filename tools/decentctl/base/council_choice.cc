@@ -173,6 +173,10 @@ std::string SelectedClientFile(const std::string& flag) {
       .value_or(fs::canonical(LocalClientLink(environment), missing).string());
 }
 
+bool AreClientsOfOneCouncil(const std::string& one, const std::string& other) {
+  return IsSameFile(one, other) || IsSameCouncil(MarksOfClient(one), MarksOfClient(other));
+}
+
 absl::StatusOr<CouncilChoice> ChooseCouncil(const std::string& flag,
                                             const std::vector<std::string>& nodes) {
   const std::string client = SelectedClientFile(flag);

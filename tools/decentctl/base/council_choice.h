@@ -24,6 +24,9 @@ struct CouncilChoice {
 // none. It never looks at the current folder.
 std::string SelectedClientFile(const std::string& flag);
 
+// Whether these two files client.yaml name the same council.
+bool AreClientsOfOneCouncil(const std::string& one, const std::string& other);
+
 // `nodes`: the values of --node. FAILED_PRECONDITION if only the default applies, and the current
 // folder belongs to another council.
 absl::StatusOr<CouncilChoice> ChooseCouncil(const std::string& flag,

@@ -37,18 +37,6 @@ absl::StatusOr<fs::path> CouncilFolder(fs::path folder) {
 
 std::string ShellWord(const std::string& text) { return PrintableText(QuotedForShell(text)); }
 
-bool MakeDefaultClient(const Site& site) {
-  const Environment environment = ProcessEnvironment();
-  const fs::path link = LocalClientLink(environment);
-  std::error_code error;
-  if (!link.empty() && !environment(kKeepDefaultVariable) && MakeFolders(link.parent_path()).ok()) {
-    const std::string next = Concat(link.string(), ".", getpid());
-    fs::create_symlink(site.ClientFile(), next, error);
-    if (!error) fs::rename(next, link, error);
-  }
-  return fs::equivalent(FindClientConfig("", environment).value_or(link), site.ClientFile(), error);
-}
-
 fs::path ClientFileIn(const fs::path& folder) {
   const fs::path of_up = folder / "nodes/client/client.yaml";
   return Exists(of_up) ? of_up : folder / "client.yaml";

@@ -16,14 +16,11 @@ void RestoreHomeVariable();
 absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
 // Set for a start that the user has not typed. Later questions must not go to another council.
 inline constexpr const char* kKeepDefaultVariable = "DECENTD_KEEP_DEFAULT_COUNCIL";
-// Returns whether commands without --config now use this client. A client.yaml of the user has
-// priority.
-bool MakeDefaultClient(const Site& site);
 // The client.yaml in a folder of `up`, `join` or `client init`. It need not exist.
 fs::path ClientFileIn(const fs::path& folder);
 // The folder of `up` that has this node, or an empty path. `node` is absolute.
 fs::path CouncilOfNode(const fs::path& node);
-// The folder of the last `up` or `join`, or an empty path.
+// The folder of the last `up` or `join` that the user's link has followed, or an empty path.
 fs::path LastFolder();
 // REQUIRES for a meaningful result: `up` or `join` has written this client.yaml.
 fs::path FolderOfClient(const fs::path& file);

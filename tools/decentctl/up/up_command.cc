@@ -11,6 +11,7 @@
 #include "node/config/node_check.h"
 #include "node/config/providers.h"
 #include "node/config/roster_words.h"
+#include "tools/decentctl/base/default_council.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/terminal_text.h"
@@ -40,6 +41,7 @@ struct UpArguments {
   std::optional<std::string> budget;
   bool no_test = false, reuse_keys = false, upgrade = false, autostart = false, json = false;
   bool if_crashed = false;
+  OtherDefault other_default = OtherDefault::kAsk;
 };
 
 void NameKeptRule(const Roster& roster, const Context& context) {
@@ -103,7 +105,7 @@ class Starter {
     }
     if (!status.ok()) return context_.Fail(status);
     unfinished.Clear();
-    const bool is_default = MakeDefaultClient(site_);
+    const bool is_default = OfferAsDefault(site_, arguments_.other_default, context_);
     status = processes_.Start(*plan, site_, *daemon);
     if (!status.ok()) {
       return context_.Fail(ExitCode::kError,
@@ -473,6 +475,7 @@ void AddUpCommands(CLI::App& app, Context& context) {
   start->add_flag("--upgrade", arguments->upgrade,
                   "Give a stored council the option majority and the limits for 'batch', as a new "
                   "one has them. An older roster version is upgraded without this option");
+  up::AddMakeDefaultFlag(start, arguments->other_default);
   start->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(start, arguments->json);
   SetExamples(start,

@@ -12,6 +12,7 @@
 #include "node/config/roster_file.h"
 #include "node/base/text/text.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/base/default_council.h"
 #include "tools/decentctl/base/new_files.h"
 #include "tools/decentctl/base/passphrase.h"
 
@@ -83,6 +84,11 @@ ExitCode RunInit(ClientArguments& arguments, const Context& context) {
   }
   if (!status.ok()) return context.Fail(status);
   files.Keep();
+  std::error_code missing;
+  if (std::filesystem::equivalent(arguments.directory, UserConfigDirectory(ProcessEnvironment()),
+                                  missing)) {
+    up::PreferOwnClient();
+  }
   context.out << identity->public_key().Hex() << "\n";
   context.err << "\nCreated " << files.PathOf(kClientKeyName) << " (secret) and "
               << files.PathOf(kClientConfigName) << ".\n";
@@ -117,8 +123,8 @@ void AddClientCommands(CLI::App& app, Context& context) {
       "  decentctl client init --node 127.0.0.1:8400 --roster roster.yaml\n"
       "  decentctl client init --dir ./me --node https://alice.example.org:8400 --api-key-file api.key\n\n"
       "Other commands read client.yaml from the first of these places: --dir or --config,\n"
-      "$DECENTD_CLIENT_CONFIG, ~/.config/decentd, the council of the last 'decentctl up'\n"
-      "or 'join'.\n");
+      "$DECENTD_CLIENT_CONFIG, your default council. Without --dir, this command sets your\n"
+      "default. 'decentctl up' and 'join' ask before they change it.\n");
   SetAction(init, context, [arguments, &context] { return RunInit(*arguments, context); });
 }
 

@@ -28,6 +28,7 @@
 #include "node/runtime/database/used_roster.h"
 #include "storage/rocksdb_peek.h"
 #include "tools/decentctl/base/council_choice.h"
+#include "tools/decentctl/base/default_council.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/terminal_text.h"
@@ -50,6 +51,7 @@ struct JoinArguments : PastedRoster {
   int wait_seconds = 5;
   bool no_start = false, yes = false, json = false;
   bool new_addresses = false, accept_lost_database = false;
+  up::OtherDefault other_default = up::OtherDefault::kAsk;
 };
 
 // The node decides about a switch once in a second, and its links come up before that.
@@ -151,7 +153,9 @@ class Joiner {
     // The home folder of the service's user is its database.
     const bool in_database =
         LocalClientLink(ProcessEnvironment()).starts_with(config_.data_directory + "/");
-    Print(*roster, joined, !in_database && up::MakeDefaultClient(site_));
+    up::OtherDefault choice = arguments_.other_default;
+    if (arguments_.yes && choice == up::OtherDefault::kAsk) choice = up::OtherDefault::kKeep;
+    Print(*roster, joined, !in_database && up::OfferAsDefault(site_, choice, context_));
     return ExitCode::kOk;
   }
 
@@ -519,6 +523,7 @@ void AddJoinCommand(CLI::App& app, Context& context) {
                    "Epoch of the roster from the cards. Raise it to found a council again")
       ->capture_default_str()
       ->check(CLI::PositiveNumber);
+  up::AddMakeDefaultFlag(join, arguments->other_default);
   join->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(join, arguments->json);
   SetExamples(join, {"decentctl join \"$BOB\" \"$CAROL\" \"$HUB\"",
