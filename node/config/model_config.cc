@@ -187,6 +187,8 @@ void ReadServer(MapReader& reader, OpenAiBackend& backend) {
                                      Join(ProviderWords(&Provider::name), ", "),
                                      "; for other servers, set backend and url"));
   }
+  // An unknown server can be Ollama.
+  if (provider == nullptr) backend.requirements.quirks.insert(Quirk::kOwnSystemPrompt);
   // Another url receives the provider's key only if the operator names the key.
   if (provider != nullptr && !has_url) {
     backend.url = ProviderUrl(*provider, ProcessEnvironment());
@@ -202,6 +204,9 @@ void ReadServer(MapReader& reader, OpenAiBackend& backend) {
   reader.String("url", backend.url, needs_url ? Need::kRequired : Need::kOptional);
   if (const auto problem = ModelUrlProblem(backend.url); !backend.url.empty() && !problem.empty()) {
     reader.ProblemAt("url", problem);
+  }
+  if (provider != nullptr && ProviderAt(backend.url) == provider) {
+    backend.requirements.quirks.insert(Quirk::kAtOwnAddress);
   }
 }
 
@@ -271,6 +276,8 @@ OpenAiBackend ReadOpenAi(MapReader& reader, std::string format) {
 ExecBackend ReadExec(MapReader& reader) {
   ExecBackend backend;
   reader.Strings("command", backend.command, Need::kRequired);
+  // Its arguments can be a shell's script.
+  if (!backend.command.empty()) reader.RefuseHomePath("command", backend.command.front());
   std::vector<std::string_view> agents;
   for (const PlanAgent& agent : kPlanAgents) agents.push_back(agent.name);
   backend.agent = reader.Word("agent", agents, "none", Need::kOptional).value_or("");

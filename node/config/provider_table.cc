@@ -31,10 +31,14 @@ const std::vector<Provider>& Providers() {
      "models/gemini-*", "grok-*", "*x-ai/grok-*", "xai/grok-*"},
     {{kClosed}}, kPrecaution, {"*gpt-oss*", "*gpt-neo*", "*gpt-j*", "*gpt-2*"}};
   const ProviderRule tool_code = {{"*gemini*"}, {{kToolCode}}, kPrecaution};
+  const ProviderRule own_prompt = {{"*"}, {{kOwnSystemPrompt}}, kPrecaution};
+  const auto makes = [&](std::vector<const char*> models) {
+    return ProviderRule{std::move(models), {{kOfMaker}}, kPrecaution};
+  };
   static const auto* const providers = new std::vector<Provider>{
     {"openai", "responses", "https://api.openai.com/v1",
      "OPENAI_BASE_URL", "OPENAI_API_KEY", "gpt-6-luna", {
-      closed, tool_code,
+      closed, tool_code, makes({"gpt-*", "chatgpt-*", "o[1-9]*"}),
       {{"*"}, {.fields = {{"max_tokens", "max_completion_tokens"}}}, kOpenAiTypes},
       {{"*"}, {{kObjectToolSchemas}}, kPrecaution},
       {{"*"}, {{kSchemaInPrefix}},
@@ -67,7 +71,7 @@ const std::vector<Provider>& Providers() {
 
     {"anthropic", "anthropic", "https://api.anthropic.com",
      "ANTHROPIC_BASE_URL", "ANTHROPIC_API_KEY", "claude-sonnet-5-5", {
-      closed, tool_code,
+      closed, tool_code, makes({"claude*"}),
       {{"*"}, {.fields = {{"temperature", ""}, {"top_p", ""}}}, kAnthropicTypes, {"*-4-[56]*"}},
       {{"*"}, {.cache = CacheRule{.marks = CacheMarks::kControl, .has_hour = true}}, kAnthropicCache},
       {{"*"}, {.max_tokens = 128'000}, kProfiles},
@@ -81,7 +85,7 @@ const std::vector<Provider>& Providers() {
 
     {"gemini", "openai", "https://generativelanguage.googleapis.com/v1beta/openai",
      "GEMINI_BASE_URL", "GEMINI_API_KEY", "gemini-flash-latest", {
-      closed, tool_code,
+      closed, tool_code, makes({"gemini*", "models/gemini*"}),
       {{"*gemini*"}, {{kThoughtSignature}},
        "https://docs.cloud.google.com/vertex-ai/generative-ai/docs/thought-signatures"},
       {{"*gemini-[3-9]*", "*gemini-*-latest"}, {{kDefaultTemperature}}, kGemini3Guide,
@@ -116,7 +120,7 @@ const std::vector<Provider>& Providers() {
       {{"*"}, {{kNoSchema}}, kPrecaution, {"openai/gpt-oss*"}}}},
 
     {"xai", "openai", "https://api.x.ai/v1", "XAI_BASE_URL", "XAI_API_KEY", "grok-4.7", {
-      closed,
+      closed, makes({"grok-*"}),
       {{"*"}, {{}, {{"stop", ""}}, {"low", "medium", "high"}}, kProfiles},
       {{"*"}, {.cache = CacheRule{.key_header = "x-grok-conv-id"}},
        "https://docs.x.ai/developers/advanced-api-usage/prompt-caching/maximizing-cache-hits"},
@@ -140,12 +144,13 @@ const std::vector<Provider>& Providers() {
       {{"google/*", "*gemini*"}, {{kSystemFirst}}, "https://github.com/pipecat-ai/pipecat/issues/3362"},
       {{"anthropic/*", "openai/*", "google/*"}, {{kSchemaInPrefix}}, kPrecaution}}},
 
-    {"ollama", "ollama", "http://127.0.0.1:11434", "OLLAMA_HOST", "", "llama3.2"},
+    {"ollama", "ollama", "http://127.0.0.1:11434", "OLLAMA_HOST", "", "llama3.2", {own_prompt}},
     {"llamacpp", "openai", "http://127.0.0.1:8080/v1", "LLAMACPP_BASE_URL", "", "default", {
       {{"*"}, {.cache = CacheRule{.marks = CacheMarks::kUserMessages}},
        "https://github.com/ggml-org/llama.cpp/pull/24176"}}},
     {"vllm", "openai", "http://127.0.0.1:8000/v1", "VLLM_BASE_URL", "", "Qwen/Qwen3-8B"},
-    {"lmstudio", "openai", "http://127.0.0.1:1234/v1", "LMSTUDIO_BASE_URL", "", "qwen/qwen3-8b"},
+    {"lmstudio", "openai", "http://127.0.0.1:1234/v1", "LMSTUDIO_BASE_URL", "", "qwen/qwen3-8b", {
+      own_prompt}},
   };
   // clang-format on
   return *providers;

@@ -81,6 +81,8 @@ enum class Quirk : uint8_t {
   kOnlyResponses,  // the model lacks OpenAI's chat route
   // The model itself
   kClosed,           // only its maker serves it, and separates its thoughts and calls from its text
+  kOfMaker,          // the request goes to the API of this maker, perhaps through a proxy
+  kAtOwnAddress,     // the request goes to the provider's own address
   kToolCode,         // a reply that is only a `tool_code` block is a call nevertheless
   kOwnSystemPrompt,  // it can have one at the server, which any system message replaces
 };

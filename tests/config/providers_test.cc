@@ -57,7 +57,7 @@ TEST(Providers, AnAddressKeepsItsMeaningAndGetsNoKey) {
   const OpenAiBackend gateway =
       ServerOf("backend: openai, url: 'http://h/v1', model: anthropic/x").value();
   EXPECT_EQ(gateway.model, "anthropic/x");
-  EXPECT_EQ(gateway.requirements, Requirements());
+  EXPECT_EQ(gateway.requirements, Requirements{{Quirk::kOwnSystemPrompt}});
   EXPECT_EQ(ServerOf("url: 'http://h', model: anthropic/x").value().api_key_env, "");
   const OpenAiBackend known =
       ServerOf("backend: openai, url: 'https://api.deepseek.com/v1', model: x").value();

@@ -2,6 +2,7 @@ decentd_test(llm_test
   SOURCES
     call_queue_test.cc
     citations_test.cc
+    configured_models_test.cc
     contract_test.cc
     cut_prompt_test.cc
     days_test.cc

@@ -233,7 +233,7 @@ TEST(Plans, AreClosedModelsWhoseToolsAreInThePrompt) {
   for (const PlanAgent& plan : kPlanAgents) {
     const std::string agent(plan.name);
     EXPECT_EQ(read(agent, pay), "|1");
-    EXPECT_EQ(read(agent, thought + pay), "|1");
+    EXPECT_EQ(read(agent, thought + pay), Concat(Trim(thought), "|1"));
     for (const std::string& text : {"The page has:\n" + pay, std::string("Hm.\n</think>\nA</s>")}) {
       EXPECT_EQ(read(agent, text), text + "|0");
     }

@@ -90,7 +90,7 @@ bool GrowingDraft::ContinueThought(std::string_view reply) {
   const std::string_view words = rest.substr(0, FirstMarkup(rest));
   thought_end_ += words.size();
   // Without a tag, the words can be an answer. So can those in a tag that the client has requested.
-  if (tag && !IsRequestedFormat(*tag, rules_.markup)) thought_ += words;
+  if (tag && !BelongsToAnswer(*tag, rules_.markup)) thought_ += words;
   return words.size() == rest.size();
 }
 

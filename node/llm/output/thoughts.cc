@@ -168,7 +168,7 @@ bool DropThought(std::string_view& text, const ThoughtTag& open, bool& in_code) 
 // The text after the thoughts that `open` begins at its start. No result if they have no end.
 std::optional<std::string_view> AfterTaggedThought(std::string_view text, const ThoughtTag& open,
                                                    const MarkupRules& rules) {
-  if (IsRequestedFormat(open, rules)) return text;
+  if (BelongsToAnswer(open, rules)) return text;
   // A whole answer can begin with such a tag, and never close it.
   bool may_be_text = IsRequested(open, rules) || open.marker->is_word || rules.writer.is_closed();
   for (bool in_code = false; text.starts_with(open.marker->open); may_be_text = true) {
@@ -208,7 +208,7 @@ std::optional<std::string_view> AfterOwnThought(std::string_view text, const Mar
   return end ? text.substr(end->end()) : text;
 }
 
-// A closed model's text stays as written, except for a thought at its start.
+// A closed model's text stays as written, except for a gateway's thought at its start.
 SpokenText TextOfClosedModel(std::string_view reply, const MarkupRules& rules) {
   std::string_view text = reply;
   DropSpace(text);
@@ -250,10 +250,15 @@ std::optional<ThoughtTag> OpeningTag(std::string_view reply) {
   return tag && !tag->closes && tag->marker != nullptr ? tag : std::nullopt;
 }
 
-// An open model writes its special token for each thought, whatever the conversation mentions.
-bool IsRequestedFormat(const ThoughtTag& open, const MarkupRules& rules) {
-  return IsRequested(open, rules) &&
-         (open.marker->is_word || rules.sent_apart || rules.writer.is_closed());
+bool BelongsToAnswer(const ThoughtTag& open, const MarkupRules& rules) {
+  const Writer& writer = rules.writer;
+  // Google's own route for OpenAI's API puts thoughts into the text.
+  const bool is_googles = writer.kind == ModelKind::kGemini && open.marker->open == "<thought>";
+  if (writer.route == TextRoute::kDirect && !is_googles) return true;
+  // A question can request a word as a tag without spelling the tag.
+  if (writer.route == TextRoute::kProxy && open.marker->is_word && !is_googles) return true;
+  // An open model writes its special token for each thought, whatever the conversation mentions.
+  return IsRequested(open, rules) && (open.marker->is_word || rules.sent_apart || writer.is_closed());
 }
 
 bool BeginsInThought(std::string_view reply, const MarkupRules& rules) {

@@ -37,8 +37,8 @@ SpokenText WithoutThoughts(std::string_view reply, const MarkupRules& rules = {}
 
 // The tag of a thought that begins the reply.
 std::optional<ThoughtTag> OpeningTag(std::string_view reply);
-// Whether this tag and its content belong to the answer, because the client has mentioned it.
-bool IsRequestedFormat(const ThoughtTag& open, const MarkupRules& rules);
+// Whether this tag and its content belong to the answer, and are no thought.
+bool BelongsToAnswer(const ThoughtTag& open, const MarkupRules& rules);
 
 // Whether the prompt's template has opened a thought, so that the reply has only its closing tag.
 bool BeginsInThought(std::string_view reply, const MarkupRules& rules = {});

@@ -7,4 +7,11 @@ ModelKind KindOfModel(const Requirements& documented) {
   return documented.Has(Quirk::kToolCode) ? ModelKind::kGemini : ModelKind::kClosed;
 }
 
+TextRoute RouteOfText(const Requirements& documented) {
+  if (!documented.Has(Quirk::kClosed) || !documented.Has(Quirk::kOfMaker)) {
+    return TextRoute::kGateway;
+  }
+  return documented.Has(Quirk::kAtOwnAddress) ? TextRoute::kDirect : TextRoute::kProxy;
+}
+
 }  // namespace decentd::llm

@@ -66,5 +66,20 @@ class Days(unittest.TestCase):
             self.assertEqual((status, reply["error"]["param"]), (400, "utc_offset_minutes"))
 
 
+class OwnSystemPrompts(unittest.TestCase):
+    def test_the_day_adds_no_system_message_at_a_server_that_can_have_its_own(self):
+        home, asked = Home(self), []
+        server = home.servers[0]
+        server.observe = lambda _, kind, __, body: asked.append(body) if kind == ANSWER else None
+        home.variables["LMSTUDIO_BASE_URL"] = server.url_of(1)
+        home.up(f"mario@{server.url_of(0)}", "lmstudio/luigi", "--no-test")
+        home.ask("--wait-for-all")
+        self.assertEqual(len(asked), 2)
+        for body in asked:
+            (message,) = body["messages"]
+            self.assertEqual(message["role"], "user")
+            self.assertRegex(json.dumps(message["content"]), DAY)
+
+
 if __name__ == "__main__":
     unittest.main()

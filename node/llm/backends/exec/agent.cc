@@ -197,7 +197,8 @@ std::optional<CallResult> ReadAgentReply(const ExecBackend& options, const Model
     return failure;
   }
   outcome->reply.writer = {ModelKind::kClosed,
-                           /*tools_in_prompt=*/call.conversation->offer.use != ToolUse::kNone};
+                           /*tools_in_prompt=*/call.conversation->offer.use != ToolUse::kNone,
+                           TextRoute::kDirect};
   return CleanOnlyReply(call, std::move(outcome->reply));
 }
 

@@ -73,7 +73,8 @@ Thinking Attempts::ThinkingOfCall() const {
 Writer Attempts::WriterOfReply() const {
   const ToolOffer& offer = call_.conversation->offer;
   const bool may_call = !offer.tools.empty() && offer.use != ToolUse::kNone;
-  return {kind_, /*tools_in_prompt=*/may_call && !last_.sent.Has(Trait::kTools)};
+  return {kind_, /*tools_in_prompt=*/may_call && !last_.sent.Has(Trait::kTools),
+          RouteOfText(options_.requirements)};
 }
 
 // A hosted provider separates the thoughts itself, unless its replies show otherwise.
