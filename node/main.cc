@@ -124,6 +124,7 @@ int main(int argc, char** argv) {
       "   1  error; with --health or --ready: the check failed\n"
       "  64  invalid command line\n"
       "  78  invalid configuration file, roster or key\n");
+  decentd::help::RefuseHomePaths(app);
   try {
     if (const auto misread = decentd::help::FindMisreadWord(app, {argv + 1, argv + argc})) {
       throw CLI::ValidationError(misread->error);

@@ -1,6 +1,12 @@
 # Separates the files of a council from other files in $dir. Source this file; it uses say.sh.
 # shellcheck shell=bash disable=SC2154  # the files share variables
 
+# need_plain_path NAME PATH: fails if the shell has not replaced the "~" at the start of PATH.
+need_plain_path() {
+  [[ ${2%%/*} != \~ ]] || fail "$1: the path begins with '~', which means no home folder here;" \
+    "write the full path, or './~' for a folder with this name"
+}
+
 # has_any NAME...: whether $dir contains one of the files.
 has_any() {
   local name

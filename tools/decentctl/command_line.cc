@@ -153,6 +153,7 @@ ExitCode ParseAndRun(Context& context, int argc, char** argv, const char* versio
   AddHelpCommand(app, context);
   app.get_subcommand("setup-containers")->group("");  // hidden, because only containers run it
   AddExamplesOfGroups(app);
+  help::RefuseHomePaths(app);
   AllowTextAfterHyphens(*app.get_subcommand("ask"));
   app.footer(kFirstSteps);  // last, because commands inherit it when they are added
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
+#include "node/base/text/home_path.h"
 #include "node/base/text/nearest_word.h"
 #include "node/base/text/text.h"
 
@@ -186,6 +187,19 @@ std::vector<Parameter> ParametersOf(const CLI::App& command) {
   }
   all.push_back({.flags = {"-h", "--help"}, .text = "Print a summary (-h), or the whole help"});
   return all;
+}
+
+void RefuseHomePaths(CLI::App& program) {
+  constexpr std::string_view kPathValues[] = {"FILE", "DIR",    "ID|FILE", "PATHS",
+                                              "CARD", "ROSTER", "BUNDLE"};
+  for (CLI::Option* option : program.get_options()) {
+    if (std::ranges::count(kPathValues, ValueName(*option)) == 0) continue;
+    // Unlike a check, a transformation precedes the option's other checks.
+    option->transform(CLI::Validator([](const std::string& path) { return HomePathProblem(path); }, ""));
+  }
+  for (CLI::App* command : program.get_subcommands([](CLI::App*) { return true; })) {
+    RefuseHomePaths(*command);
+  }
 }
 
 std::string Summary(const std::string& text) {

@@ -26,6 +26,10 @@ struct Parameter {
 };
 std::vector<Parameter> ParametersOf(const CLI::App& command);
 
+// Makes each option and argument that takes a path reject a "~" that no shell has replaced.
+// REQUIRES: the program has all its commands.
+void RefuseHomePaths(CLI::App& program);
+
 // The first statement of a description.
 std::string Summary(const std::string& text);
 

@@ -13,6 +13,7 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "crypto/digest.h"
+#include "node/base/text/home_path.h"
 #include "node/base/text/host_port.h"
 #include "node/config/client_config.h"
 #include "node/config/providers.h"
@@ -249,6 +250,8 @@ std::vector<std::string> NodesWithoutVote(const Plan& plan) {
 
 absl::Status InstallLocalModels(const std::set<size_t>& models, std::ostream& progress) {
   if (models.empty()) return absl::OkStatus();
+  const std::string problem = HomePathProblem(ProcessEnvironment()("DECENTD_MODEL_DIR").value_or(""));
+  if (!problem.empty()) return InvalidArgument("DECENTD_MODEL_DIR: ", problem);
   const absl::StatusOr<std::string> script = FindSharedFile("models/install_small_model.sh");
   if (!script.ok()) return script.status();
   const auto lock = LockedFolder::Open(ModelFolder(), progress);

@@ -12,6 +12,7 @@
 #include "absl/time/time.h"
 #include "node/base/process/own_program.h"
 #include "node/base/process/run_program.h"
+#include "node/base/text/home_path.h"
 #include "node/base/text/pattern.h"
 #include "node/base/text/text.h"
 #include "node/config/client_config.h"
@@ -124,6 +125,9 @@ absl::StatusOr<std::string> SettingsFile(const HookOptions& options) {
     return std::string(value == nullptr ? "" : value);
   };
   const std::string folder = variable(files.folder_variable), home = variable("HOME");
+  if (const std::string problem = HomePathProblem(folder); !problem.empty()) {
+    return InvalidArgument(files.folder_variable, ": ", problem);
+  }
   if (!folder.empty()) return Concat(folder, "/", files.of_user);
   if (!home.empty()) return Concat(home, "/", files.folder, "/", files.of_user);
   return absl::NotFoundError("HOME is not set; name the agent's file with --settings");
