@@ -36,7 +36,7 @@ decentd_test(decentctl_drafts_test SOURCES drafts_test.cc markdown_table_test.cc
   DEPS decentctl_online)
 decentd_test(decentctl_releases_test SOURCES job_receivers_test.cc
   DEPS decentctl_online)
-decentd_test(decentctl_table_test SOURCES stray_quotes_test.cc DEPS decentctl_online)
+decentd_test(decentctl_table_test SOURCES csv_rows_test.cc DEPS decentctl_online)
 
 decentd_test(decentctl_hook_test
   SOURCES hook_rules_test.cc hook_settings_test.cc hook_test.cc source_keys_test.cc

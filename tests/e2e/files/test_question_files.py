@@ -85,9 +85,8 @@ class QuestionFiles(unittest.TestCase):
             for quoting in csv.QUOTE_MINIMAL, csv.QUOTE_ALL:
                 text = io.StringIO()
                 writer = csv.writer(text, delimiter=separator, quoting=quoting)
-                # The first line of a cell is no whole row, so the file has only one reading.
                 ends = ["".join(lot.choices(',;a"1\t\n', k=9)) + str(i) for i in range(40)]
-                cells = ["q\n" + end for end in ends]
+                cells = [f"q{end}" for end in ends]
                 writer.writerow(["question", "answer", "a\nnote"])
                 writer.writerows([cell, "x", lot.choice(["", cell])] for cell in cells)
                 done = self.check(text.getvalue(), "--json", run=decentctl)

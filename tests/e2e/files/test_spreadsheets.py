@@ -111,9 +111,8 @@ class Spreadsheets(unittest.TestCase):
 
     def test_rows_are_neither_joined_nor_lost_silently(self):
         content = b'id\ttext\n1\t"a\n2\tb"\nid\ttext\n3\t5" disk\n'
-        for options in (), ("--skip-bad-rows",):
-            self.check(content, *PROMPT, *options, expect=CONFIGURATION)
-            self.assertRegex(self.done.stderr, "lines 2 to 3 .*--no-quotes.*XLSX")
+        self.assertEqual(self.check(content), ["a\n2\tb", '5" disk'])
+        self.assertIn("lines 2 to 3", self.done.stderr)
         self.assertEqual(self.check(content, *PROMPT, "--no-quotes"), ['"a', 'b"', '5" disk'])
         self.assertIn("line 4", self.done.stderr)
         self.assertEqual(self.check(xlsx({"A": [["id", "text"], ["1", "a\n2,b"]]})), ["a\n2,b"])

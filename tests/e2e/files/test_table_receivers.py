@@ -218,7 +218,7 @@ class TableReceivers(unittest.TestCase):
         self.home.run(*BATCH)
         self.assertEqual((self.home.path / "out.csv").read_text(), table)
 
-    def test_lines_that_can_be_rows_are_named_once_for_each_version_of_a_file(self):
+    def test_rows_of_several_lines_are_named_once_for_each_version_of_a_file(self):
         self.up(0)
         for command, text in (
             (BATCH, 'text,note\n"Row 0\nRow 1"\nRow 2,a\n'),
@@ -226,8 +226,8 @@ class TableReceivers(unittest.TestCase):
             (("evaluate", *QUESTION), 'text,answer,note\n"Row 3,bug\nRow 4",bug\n'),
         ):
             (self.home.path / "rows.csv").write_text(text)
-            self.assertRegex(self.home.run(*command).stderr, "line 2 .*--no-quotes")
-            self.assertNotIn("--no-quotes", self.home.run(*command).stderr)
+            self.assertRegex(self.home.run(*command).stderr, "lines 2 to 3")
+            self.assertNotIn("lines 2 to 3", self.home.run(*command).stderr)
 
     def test_a_script_learns_of_the_copy_of_an_unknown_output(self):
         self.up(0)

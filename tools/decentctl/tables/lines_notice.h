@@ -1,5 +1,5 @@
-// If a table is no regular export, a cell of several lines can be the rows between two stray
-// quotation marks. The user reads of such cells once for each version of the file.
+// A row of CSV can have several lines. The user reads of such rows once for each version of the
+// file.
 #pragma once
 
 #include <sys/stat.h>
@@ -10,8 +10,7 @@
 
 namespace decentd::evaluation {
 
-inline constexpr char kLinesNotice[] =
-    "begins a cell of several lines; if they are rows, use --no-quotes";
+inline constexpr char kLinesNotice[] = " are one row";  // follows "lines 7 to 9"
 
 // Removes the notice if a run has written to `state` since the last change of `file`.
 inline std::vector<std::string> WithoutRepeatedNotice(std::vector<std::string> warnings,
@@ -23,7 +22,9 @@ inline std::vector<std::string> WithoutRepeatedNotice(std::vector<std::string> w
   if (stat(file.c_str(), &table) == 0 && stat(state.c_str(), &folder) == 0 &&
       std::tie(table.st_ctim.tv_sec, table.st_ctim.tv_nsec) <
           std::tie(folder.st_mtim.tv_sec, folder.st_mtim.tv_nsec)) {
-    std::erase_if(warnings, [](const std::string& one) { return one.ends_with(kLinesNotice); });
+    std::erase_if(warnings, [](const std::string& one) {
+      return one.starts_with("lines ") && one.find(kLinesNotice) != std::string::npos;
+    });
   }
   return warnings;
 }

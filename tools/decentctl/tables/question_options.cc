@@ -72,9 +72,7 @@ absl::StatusOr<Rows> ReadTable(const std::string& bytes, const QuestionOptions& 
   absl::StatusOr<TableText> table =
       of_sheet ? TextOfSheet(bytes, options) : TextOfPlainTable(bytes, options);
   if (!table.ok()) return table.status();
-  Rows rows(*std::move(table), options.header, is_header);
-  if (!rows.ambiguity().empty()) return InvalidArgument(rows.ambiguity());
-  return rows;
+  return Rows(*std::move(table), options.header, is_header);
 }
 
 std::string PromptProblem(const std::string& text, const Rows& rows, const Texts& columns) {

@@ -68,8 +68,6 @@ class Rows {
   size_t late_header_line() const { return late_header_line_; }
   // If that header can also be a row of a table that begins above it: the table's first row.
   const std::string& rival_header() const { return rival_header_; }
-  // The error if a cell of several lines can also be the rows between two stray quotation marks.
-  const std::string& ambiguity() const { return ambiguity_; }
   // Ends an error if the search for the header has stopped at its limit. Otherwise empty.
   const std::string& header_limit() const { return header_limit_; }
   // Of CSV, as the file spells it. Without one, the cells of the first row.
@@ -94,7 +92,7 @@ class Rows {
   std::string text_;
   std::vector<Place> places_;
   std::vector<std::string> header_, names_, warnings_;
-  std::string header_problem_, rival_header_, header_limit_, ambiguity_;
+  std::string header_problem_, rival_header_, header_limit_;
   std::shared_ptr<const office::SheetValues> sheet_;
   size_t header_line_ = 0, late_header_line_ = 0;
   char separator_ = 0;

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <utility>
 #include "node/base/text/text.h"
 #include "tools/decentctl/tables/lines_notice.h"
@@ -63,7 +62,8 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   for (const char separator : kSeparators) {
     bool fits = true;
     for (TextCursor in{text}; fits && !in.rest.empty();) {
-      const auto cells = CsvRecord(in, {separator, quotes});
+      const auto cells =
+          CsvRecord(in, {.separator = separator, .quotes = quotes, .empty_end = true});
       fits = !cells || cells->size() <= 1;
     }
     if (fits) return separator;
@@ -71,70 +71,26 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   return ',';
 }
 
-// Programs that export CSV write each cell of each row, and double each quotation mark in a cell.
-bool CanBeExport(TextCursor in, char separator, size_t columns) {
-  const auto has_mark = [](const std::string& cell) { return ContainsAny(cell, {"\""}); };
-  while (!in.rest.empty()) {
-    const char* start = in.rest.data();
-    const auto cells = CsvRecord(in, {.separator = separator, .empty_end = true});
-    const std::string_view record(start, in.rest.data());
-    if (IsBlank(record)) continue;
-    if (!cells || cells->size() < columns) return false;
-    if (std::ranges::any_of(*cells, has_mark) && !ContainsAny(record, {"\"\""})) return false;
-  }
-  return true;
-}
+// The rows whose cells have line breaks.
+struct LongRows {
+  size_t count = 0;
+  size_t first_line = 0, last_line = 0;  // of the first such row
 
-bool HasSeveralLines(std::string_view record) { return ContainsAny(Trim(record), {"\n"}); }
-
-// Whether each line of the record is a row of one of the `widths` if the quotation marks around its
-// cells of several lines are text.
-bool CanBeSeveralRows(std::string_view record, char separator, const std::set<size_t>& widths) {
-  TextCursor in{record};
-  const auto cells = CsvRecord(in, {.separator = separator, .trim = false, .empty_end = true});
-  if (!cells) return false;
-  std::vector<std::string> quoted, outline;
-  for (const std::string& cell : *cells) {
-    quoted.push_back(QuotedCsvCell(cell));
-    outline.push_back(ContainsAny(cell, {"\n"}) ? Concat("\"", cell, "\"") : "");
+  void Add(size_t line, std::string_view record) {
+    if (record.ends_with('\n')) record.remove_suffix(1);
+    const auto breaks = static_cast<size_t>(std::ranges::count(record, '\n'));
+    if (breaks == 0 || count++ > 0) return;
+    first_line = line;
+    last_line = line + breaks;
   }
-  // A program that quotes each cell has left no stray marks.
-  const std::string between(1, separator);
-  if (widths.contains(cells->size()) && Join(quoted, between) == Trim(record)) return false;
-  const std::string lines = Join(outline, between);
-  return std::ranges::all_of(Split(lines, '\n'), [&](std::string_view line) {
-    const auto width = static_cast<size_t>(std::ranges::count(line, separator)) + 1;
-    return widths.contains(width) || IsBlank(line);
-  });
-}
 
-// For Rows::ambiguity. `in` begins below the header, which has one of the `widths`.
-std::string AmbiguityOfQuotes(TextCursor in, char separator, std::set<size_t> widths) {
-  std::vector<TextCursor> long_records;
-  while (!in.rest.empty()) {
-    const TextCursor start = in;
-    const auto cells = CsvRecord(in, {.separator = separator, .empty_end = true});
-    const std::string_view record(start.rest.data(), in.rest.data());
-    if (HasSeveralLines(record)) {
-      long_records.push_back({record, start.line});
-    } else if (cells) {
-      widths.insert(cells->size());  // some files omit the empty cells at the end of a row
-    }
+  std::string Notice() const {
+    const std::string first = Concat("lines ", first_line, " to ", last_line, kLinesNotice);
+    if (count == 1) return first;
+    return Concat(first, ", and ", count - 1, count == 2 ? " more row has" : " more rows have",
+                  " several lines");
   }
-  widths.erase(1);
-  std::erase_if(long_records, [&](const TextCursor& one) {
-    return !CanBeSeveralRows(one.rest, separator, widths);
-  });
-  if (long_records.empty()) return "";
-  const TextCursor& first = long_records.front();
-  const auto further_lines = static_cast<size_t>(std::ranges::count(Trim(first.rest), '\n'));
-  const size_t more = long_records.size() - 1;
-  return Concat("lines ", first.line, " to ", first.line + further_lines,
-                more > 0 ? Concat(" (and ", more, " more such places)") : "",
-                " can be one row with a cell of several lines, or several rows between stray "
-                "quotation marks. If they are several rows, use --no-quotes. If they are one row, "
-                "save the table as XLSX");
-}
+};
 
 }  // namespace
 
@@ -213,10 +169,7 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
 void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
   std::map<std::string, std::vector<size_t>> lines;  // by warning
   size_t columns = header_.size();
-  if (quotes_ && !of_sheet() && max_columns > 1) {
-    ambiguity_ = AmbiguityOfQuotes(in, separator_, {columns, max_columns});
-  }
-  const bool is_export = of_sheet() || CanBeExport(in, separator_, columns);
+  LongRows long_rows;
   for (size_t line = LineOf(in); !in.rest.empty(); line = of_sheet() ? line + 1 : in.line) {
     const char* start = in.rest.data();
     const auto cells = CsvRecord(in, {separator_, quotes_});
@@ -230,7 +183,7 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
       lines["has text in a column without a name, which the models do not read"].push_back(line);
       columns = std::max(columns, cells->size());
     }
-    if (cells && !is_export && HasSeveralLines(record)) lines[kLinesNotice].push_back(line);
+    if (cells && !of_sheet()) long_rows.Add(line, record);
     places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
   }
   header_.resize(columns);
@@ -239,6 +192,7 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
     const std::string more = found.size() > 1 ? Concat("(and ", found.size() - 1, " more) ") : "";
     warnings_.push_back(Concat("line ", found[0], " ", more, text));
   }
+  if (long_rows.count > 0) warnings_.push_back(long_rows.Notice());
 }
 
 Row Rows::CsvRow(size_t index) const {
