@@ -98,6 +98,7 @@ struct RequestContext {
   // Pictures keep their metadata, because the client compares them with those of the proof.
   bool exact_pictures = false;
   OwnNodes own_nodes{};
+  std::string user_agent{};
 };
 
 // Throws Refused.

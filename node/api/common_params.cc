@@ -12,6 +12,7 @@
 #include "node/questions/asking/council_models.h"
 #include "node/questions/asking/member_limit.h"
 #include "node/questions/asking/policies/guarded.h"
+#include "node/questions/asking/policies/solo.h"
 
 namespace decentd {
 namespace {
@@ -73,6 +74,13 @@ void RefuseSearch(const Param& body) {
 
 }  // namespace
 
+ModelAndChoice MeaningOfModel(const Roster& roster, std::string_view name) {
+  ModelAndChoice of_council = SplitChoice(name);
+  if (Query unused; SelectModel(roster, of_council.model, unused)) return of_council;
+  if (absl::IsNotFound(FindWantedMember(roster, name).status())) return of_council;
+  return {kSoloModelName, Choice::Of({{std::string(name)}})};
+}
+
 ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
                              std::string_view council) {
   const Param model = body["model"];
@@ -84,7 +92,7 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   }
   RefuseSearch(body);
   ChatRequest request;
-  const auto [name, choice] = SplitChoice(council);
+  const auto [name, choice] = MeaningOfModel(context.roster, council);
   if (!SelectModel(context.roster, name, request)) RefuseModel(council);
   ApplyChoice(context.roster, context.own_nodes, choice, request);
   ApplyChoice(context.roster, context.own_nodes, ReadChoice(body["members"]), request);

@@ -8,8 +8,13 @@
 #include <vector>
 
 #include "node/api/client_format.h"
+#include "node/questions/asking/choice.h"
 
 namespace decentd {
+
+// The council's model and the members that a client's name of a model means. A member's model or
+// name means a solo. The council's names come first, so a member cannot attract their questions.
+ModelAndChoice MeaningOfModel(const Roster& roster, std::string_view name);
 
 // The model, `temperature`, `top_p`, thinking, and decentd's own parameters. If `council` is not
 // empty, it names the council instead of the model.

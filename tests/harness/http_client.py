@@ -10,9 +10,9 @@ from programs import PATIENCE_SECONDS
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-def get(url, key=None, body=None):
+def get(url, key=None, body=None, headers=()):
     """Returns status, headers and body as text. With `body`, it sends a POST of JSON."""
-    headers = {"Authorization": f"Bearer {key}"} if key else {}
+    headers = dict(headers) | ({"Authorization": f"Bearer {key}"} if key else {})
     if body is not None:
         headers["Content-Type"] = "application/json"
     request = urllib.request.Request(

@@ -11,6 +11,9 @@ from programs import PATIENCE_SECONDS
 CHAT = "/v1/chat/completions"
 KEY = "a key for tests"
 
+# The header by which the node knows Claude Code.
+CLAUDE_CODE = {"User-Agent": "claude-cli/2.1.358 (external, cli)"}
+
 
 class HttpClient:
     """Sends requests to one node."""

@@ -88,13 +88,15 @@ bool SeemsToChoose(std::string_view name, const Roster& roster) {
                      [&](const std::string& word) { return FindWantedMember(roster, word).ok(); });
 }
 
-// Agents choose Claude's names themselves, also for their side tasks. Empty for other names.
-std::string_view CouncilNamed(const Param& model, const Roster& roster) {
+// Claude Code chooses Claude's names itself, also for its side tasks, so they mean the council.
+// Empty if the name means the same as in the other APIs.
+std::string_view CouncilNamed(const Param& model, const RequestContext& context) {
   const std::string_view name = model.Text();
   if (!name.starts_with("claude")) return "";
   // As `decent`, "claude-decent-guarded" would lose its guard.
   const size_t own = name.find(kModelName);
-  if (SeemsToChoose(own == name.npos ? name : name.substr(0, own - 1), roster)) {
+  if (own == name.npos && !context.user_agent.starts_with("claude-cli/")) return "";
+  if (SeemsToChoose(own == name.npos ? name : name.substr(0, own - 1), context.roster)) {
     model.Refuse("cannot choose members after this name; use 'decent:NAME,NAME'",
                  "invalid_members");
   }
@@ -104,8 +106,7 @@ std::string_view CouncilNamed(const Param& model, const Roster& roster) {
 }  // namespace
 
 ChatRequest ReadMessagesRequest(const Param& body, const RequestContext& context) {
-  ChatRequest request =
-      ReadCommonParams(body, context, CouncilNamed(body["model"], context.roster));
+  ChatRequest request = ReadCommonParams(body, context, CouncilNamed(body["model"], context));
   for (const char* hosted : {"container", "mcp_servers", "thread", "compaction"}) {
     if (body[hosted].Peek().empty()) continue;
     body[hosted].Unsupported("send the whole conversation, and run the tools in the client");

@@ -145,9 +145,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   void Read(RequestReader reader, const RequestAttempt& attempt) {
     const Roster roster = access_.roster();
     const RequestKey key(client_, exchange_->request());
-    std::variant<ChatRequest, ApiError> read =
-        ReadRequest(reader, exchange_->request().body, ContextFor(access_, roster, client_, attempt),
-                    exchange_->request().query);
+    const HttpRequest& http = exchange_->request();
+    std::variant<ChatRequest, ApiError> read = ReadRequest(
+        reader, http.body, ContextFor(access_, roster, client_, http, attempt), http.query);
     exchange_->TakeBody();
     if (const auto* refused = std::get_if<ApiError>(&read)) {
       return OnExchange([this, error = *refused] { Fail(error); });

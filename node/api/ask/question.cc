@@ -282,7 +282,8 @@ void AddPolicies(const ApiAccess& access, const PublicKey& client, ChatRequest& 
 }
 
 RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const PublicKey& client,
-                          const RequestAttempt& attempt) {
+                          const HttpRequest& request, const RequestAttempt& attempt) {
+  const auto agent = request.headers.find("user-agent");
   const auto bound = [&](auto find) {
     return std::bind_front(find, std::cref(access), std::cref(client), std::cref(attempt));
   };
@@ -296,7 +297,8 @@ RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const P
           .find_noted = bound(FindNoted),
           .members_at_upgrade = access.members_at_upgrade,
           .member_limit = access.limits->LimitsOf(client).members,
-          .own_nodes = access.own_nodes};
+          .own_nodes = access.own_nodes,
+          .user_agent = agent == request.headers.end() ? "" : agent->second};
 }
 
 void Submit(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,

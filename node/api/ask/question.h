@@ -36,7 +36,7 @@ std::string WhyRoundWouldWait(const ApiAccess& access, const Query& query);
 
 // The arguments outlive the result.
 RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const PublicKey& client,
-                          const RequestAttempt& attempt);
+                          const HttpRequest& request, const RequestAttempt& attempt);
 
 // If the key's budget is reserved, the question waits only briefly, because decentctl treats a
 // silent node as frozen.

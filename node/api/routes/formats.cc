@@ -3,6 +3,7 @@
 #include "node/api/anthropic/messages_format.h"
 #include "node/api/ask/chat_run.h"
 #include "node/api/ask/question.h"
+#include "node/api/common_params.h"
 #include "node/api/openai/openai_formats.h"
 #include "node/api/routes/own_requests.h"
 #include "node/questions/asking/choice.h"
@@ -16,7 +17,8 @@ namespace {
 HttpReply LookUp(const ApiAccess& access, const FormatLookup& lookup, const Call& call,
                  const RequestAttempt& attempt) {
   const Roster roster = access.roster();
-  const RequestContext context = ContextFor(access, roster, call.client, attempt);
+  const RequestContext context =
+      ContextFor(access, roster, call.client, call.exchange->request(), attempt);
   const std::string& body = call.exchange->request().body;
   try {
     return {.body = Dump(lookup.reply(call.argument, body, context)) + "\n"};
@@ -27,7 +29,7 @@ HttpReply LookUp(const ApiAccess& access, const FormatLookup& lookup, const Call
 
 bool CanAskModel(const Roster& roster, const std::optional<MemberList>& limit,
                  std::string_view model) {
-  const auto [name, choice] = SplitChoice(model);
+  const auto [name, choice] = MeaningOfModel(roster, model);
   NewQuery query({}, Transcript::OfRequest({}));
   if (!SelectModel(roster, name, query) || !query.Choose(&roster, choice).ok()) return false;
   if (!limit) return CheckChoice(roster, query).ok();

@@ -182,7 +182,8 @@ void RoundReplies::Create(const Call& call) const {
 void RoundReplies::ReadAndCreate(const Call& call, const RequestAttempt& attempt) const {
   const Roster roster = access_.roster();
   const RequestKey key(call.client, call.exchange->request());
-  RequestContext context = ContextFor(access_, roster, call.client, attempt);
+  RequestContext context =
+      ContextFor(access_, roster, call.client, call.exchange->request(), attempt);
   context.progress = false;  // only streams have it
   std::variant<ChatRequest, ApiError> parsed = ReadRequest(
       ReadRoundRequest, call.exchange->request().body, context, call.exchange->request().query);

@@ -222,7 +222,7 @@ class Formats(SharedCluster):
             ("not_found_error", KEY, {"model": "gpt-4o"}),
             ("invalid_request_error", KEY, {"max_tokens": 0}),
             ("request_too_large", "careful", {"system": "x" * 2000}),
-            ("api_error", KEY, {"model": "claude-any"}),
+            ("api_error", KEY, {"model": "claude-decent"}),
             ("api_error", KEY, {"stream": True}),
         ]:
             error = self.error_of(Messages(self.cluster.port, key).ask, QUESTION, **options)

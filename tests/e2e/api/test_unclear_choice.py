@@ -3,7 +3,7 @@
 import json
 
 from exit_statuses import USAGE
-from http_cluster import CHAT, HttpCluster, error_code
+from http_cluster import CHAT, CLAUDE_CODE, HttpCluster, error_code
 from programs import decentctl
 from shared_cluster import SharedCluster
 
@@ -31,7 +31,7 @@ class UnclearChoice(SharedCluster):
         self.models.requests.clear()
 
     def assert_rejected(self, path, body, code="unsupported_parameter"):
-        status, _, reply = self.cluster.call("POST", path, body)
+        status, _, reply = self.cluster.call("POST", path, body, **CLAUDE_CODE)
         self.assertEqual((status, self.models.requests), (400, []), (path, body, reply))
         if not path.startswith("/v1/messages"):  # its errors have only a type
             self.assertEqual(error_code(reply), code)
@@ -71,7 +71,8 @@ class UnclearChoice(SharedCluster):
         for ending in ":alise", ":", ":0:alise", ":0,alice", ":alise,decent", "@alice", " alice":
             self.assert_rejected("/v1/messages", named(ending))
         for ending in "-v1:0", "-v1:0:200k", "-v1:0[1m]", "@20260929", "[1m]", ":decent:alice":
-            status, _, reply = self.cluster.call("POST", "/v1/messages/count_tokens", named(ending))
+            path = "/v1/messages/count_tokens"
+            status, _, reply = self.cluster.call("POST", path, named(ending), **CLAUDE_CODE)
             self.assertEqual(status, 200, (ending, reply))
 
     def test_mcp_lists_the_arguments(self):

@@ -187,7 +187,7 @@ class Choice(SharedCluster):
         self.assert_rejected("invalid_members", question(model="decent:bob", members=["alice"]))
         claude = question(max_tokens=99) | {"model": "claude-sonnet-4-5:bob"}
         reply = self.cluster.call("POST", "/v1/messages", claude)
-        self.assertEqual(reply[0], 400, reply[2])
+        self.assertEqual(reply[0], 404, reply[2])
         for members in 7, [7], [""], {"alice": True}, False:
             self.assert_rejected("invalid_value", question(members=members))
         for members in "", "alice,", "nobody":

@@ -19,7 +19,7 @@ BODIES = {
     CHAT: question(),
     RESPONSES: {"model": "decent", "input": "Why?"},
     f"{RESPONSES}/compact": {"model": "decent", "input": "Why?"},
-    "/v1/messages": question(max_tokens=99) | {"model": "claude-haiku-4-5"},
+    "/v1/messages": question(max_tokens=99) | {"model": "claude-decent"},
     "/v1/judgements": {"question": "Why?", "answers": ["So."]},
     "/v1/rounds": {"question": "Why?"},
 }

@@ -13,6 +13,7 @@ import time
 from definitions import Schemas, flags_of
 from fake_model import FakeModel
 from http_client import get
+from http_cluster import CLAUDE_CODE
 from oracle import TOKEN, Call
 from programs import PATIENCE_SECONDS, wait_until
 from terminal import Terminal
@@ -170,7 +171,8 @@ class Stage:
         return frozenset(named)
 
     def send(self, path, body=None, limit=None):
-        status, _, text = get(self.url + path, self.keys[limit].read_text().strip(), body)
+        key = self.keys[limit].read_text().strip()
+        status, _, text = get(self.url + path, key, body, CLAUDE_CODE)
         return status, text
 
     def run_script(self, command, variables, cwd, text="", stops=lambda: False, is_job=True):

@@ -24,7 +24,7 @@ from exit_statuses import (
 from fake_model import ANSWER, JUDGE
 from finders import DIFF, finding
 from hook_events import event
-from http_cluster import CHAT, question
+from http_cluster import CHAT, CLAUDE_CODE, question
 from office_files import docx, paragraph
 from picture_files import png
 
@@ -234,7 +234,8 @@ REQUESTS = {
         *response("#tool", "decent:carol", tools=[{"type": "function", **SHELL}]), given=calls("ls")
     ),
     "response_solo": Send(*response("#solo", "decent-solo:carol", stream=True)),
-    "message": Send(*message("#message", model="claude-sonnet", system="Be #polite.")),
+    "message": Send(*message("#message", model="claude-sonnet", system="Be #polite."),
+                    headers=CLAUDE_CODE),
     "message_tool": Send(
         *message(
             "#tool",
