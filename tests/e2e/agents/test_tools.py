@@ -89,7 +89,7 @@ class Tools(SharedCluster):
         self.assertEqual(asked["tool_calls"],
                          [{"name": "read_file", "arguments": '{"path": "notes.txt"}'}])
         done = decentctl("rounds", "show", asked["round_id"], *self.cluster.at(None))
-        self.assertRegex(done.stdout, r'(?m)^Call +read_file {"path": "notes.txt"}')
+        self.assertRegex(done.stdout, r'(?m)^calls read_file {"path": "notes.txt"}')
         bundle = self.cluster.export(asked["round_id"])
         self.assertTrue(decentctl_json("verify", bundle, "--roster", self.cluster.roster)["valid"])
 

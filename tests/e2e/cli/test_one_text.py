@@ -147,8 +147,26 @@ class WithBoth(unittest.TestCase):
         self.assertNotRegex(piped, "[\x1b\r\u2028]")
         for text in shown, piped:
             if "--answer" not in arguments:  # its output is only the answer
-                self.assertNotRegex(text, FORGED)
+                self.assertNotRegex(text.partition("\nAnswer:\n")[0], FORGED)
         return piped
+
+
+class WholeTexts(WithBoth):
+    def test_neither_a_cause_nor_a_line_of_code_is_cut(self):
+        self.home = Home(self, models=Cast)
+        models = self.home.servers[0]
+        self.home.up(*(f"same@{models.url_of(i)}" for i in range(3)), "--no-test")
+        code = "```sh\n\tcurl " + " ".join(f"--header {i}" for i in range(20)) + "\n```"
+        for claim in "capital of Australia is Canberra", "very " * 20 + "far":
+            models.play([(f"{words}\n\n{code}", claim, 18) for words in ("So:", "Thus:", "Try:")])
+            models.reported_model = lambda _: "same"
+            verdict = " ".join(self.home.run("ask", "Q?", "--wait-for-all").stderr.split())
+            self.assertRegex(verdict, rf'agree on "{claim[:32]}[^"]*", but few models')
+        answer = self.shown("explain", "--answer", "1", columns=60)[1]
+        for flags in (), ("--details",):
+            shown = self.shown("rounds", "show", *flags, columns=60)[1]
+            self.assertIn(answer[answer.index("```") :], shown)
+        self.assertIn(code, self.piped("rounds", "show")[1])
 
 
 class OneText(WithBoth):

@@ -24,6 +24,7 @@
 #include "tools/decentctl/rounds/known_checks.h"
 #include "tools/decentctl/rounds/recover_command.h"
 #include "tools/decentctl/rounds/since_option.h"
+#include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/proof_view.h"
@@ -234,10 +235,14 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   const Screen& screen = context.screen;
   const CheckedBundle& proof = report.proof;
   const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen);
+  const bool has_text = !call && HasShownAnswer(report);
   context.out << DescribeSignedQuestion(report, screen)
-              << (call && !options.details ? *call
-                                           : DescribeSignedResult(report, screen, options.details))
+              << (call && !options.details
+                      ? *call
+                      : DescribeSignedResult(report, screen, options.details, has_text))
               << AskerLine(proof.round, setup, screen);
+  // The answer has no margin, so that its code can be copied. It could imitate a line that follows.
+  if (has_text) context.out << "\nAnswer:\n" << AnswerAndCalls(report.delivery.shown(), screen);
   if (!report.winner && !options.details) context.out << UnjudgedAnswers(report, screen);
   if (!proof.authenticated) context.Warn(DescribeTrust(proof));
   return code;

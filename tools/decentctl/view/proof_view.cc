@@ -65,19 +65,24 @@ std::string DescribeSignedQuestion(const RoundReport& report, const Screen& scre
          SignedQuestion(asked.query, screen);
 }
 
-std::string DescribeSignedResult(const RoundReport& report, const Screen& screen, bool details) {
+bool HasShownAnswer(const RoundReport& report) {
+  const Query& query = report.proof.query;
+  return report.winner != nullptr && !query.review && !IsCheck(query) &&
+         report.delivery.ending != Delivery::Ending::kWithheld;
+}
+
+std::string DescribeSignedResult(const RoundReport& report, const Screen& screen, bool details,
+                                 bool has_text) {
   const CheckedBundle& proof = report.proof;
   if (details) {
-    const std::string answers = IsCheck(proof.query) ? "" : DescribeAnswers(report, screen);
+    const std::string answers =
+        IsCheck(proof.query) ? "" : DescribeAnswers(report, screen, has_text);
     return Concat("\n", answers, answers.empty() ? "" : "\n", DescribeRound(report, screen));
   }
   const Answer& reply = report.delivery.shown();
-  const bool has_winner = report.winner != nullptr && !proof.query.review &&
-                          !IsCheck(proof.query) &&
-                          report.delivery.ending != Delivery::Ending::kWithheld;
   std::string text;
-  if (has_winner) {
-    text = SignedLines("Answer", reply.text, reply.tool_calls, screen);
+  if (HasShownAnswer(report)) {
+    if (!has_text) text = SignedLines("Answer", reply.text, reply.tool_calls, screen);
     // The level belongs to the first winner, and must not stand beside a new answer's author.
     if (!KeepsFirstWinner(proof.reply)) text += screen.Entry("Winner     ", WinnerInBrief(report));
   } else {

@@ -17,8 +17,13 @@ std::string SignaturesInWords(size_t signers, const Roster& roster, bool authent
 // That line, and all messages and options of the question.
 std::string DescribeSignedQuestion(const RoundReport& report, const Screen& screen);
 
+// Whether the round has an answer to show: no review, no check, and nothing that it withholds.
+bool HasShownAnswer(const RoundReport& report);
+
 // The delivered answer with its author and confidence, or else why there is none. Each doubt and
-// each warning follows. `details` has DescribeRound instead.
-std::string DescribeSignedResult(const RoundReport& report, const Screen& screen, bool details);
+// each warning follows. `details` has DescribeRound instead. `has_text`: the caller prints the
+// answer.
+std::string DescribeSignedResult(const RoundReport& report, const Screen& screen, bool details,
+                                 bool has_text = false);
 
 }  // namespace decentd

@@ -22,7 +22,19 @@ namespace decentd {
 namespace {
 
 constexpr double kMinGoodPoints = 10;
-constexpr size_t kMaxCauseColumns = 56;  // a claim can be long
+
+// Shortens only the result that a cause quotes, so that the cause fits one row if possible.
+std::string WithBriefResult(const std::string& cause) {
+  constexpr size_t kRowColumns = 76, kMinResultColumns = 24, kMaxResultColumns = 40;
+  const size_t open = cause.find('"'), close = cause.rfind('"');
+  if (open == close) return cause;
+  const std::string before = cause.substr(0, open + 1), after = cause.substr(close);
+  const size_t room = kRowColumns - std::min(kRowColumns, DisplayWidth(before + after));
+  return Concat(before,
+                Shorten(cause.substr(open + 1, close - open - 1),
+                        std::clamp(room, kMinResultColumns, kMaxResultColumns)),
+                after);
+}
 
 // For a person, one chosen member is no council.
 bool AsksOneMember(const Query& query) {
@@ -62,8 +74,7 @@ class RoundOutcome {
   static std::vector<std::string> FactsOfHeadline(const std::string& headline) {
     const size_t colon = headline.find(": ");
     if (colon == std::string::npos) return {headline};
-    return {headline.substr(0, colon),
-            Shorten(PrintableLine(headline.substr(colon + 2)), kMaxCauseColumns)};
+    return {headline.substr(0, colon), WithBriefResult(PrintableLine(headline.substr(colon + 2)))};
   }
 
   std::string AgreementWithoutLevel() const {
