@@ -52,11 +52,10 @@ TEST(ConfiguredModels, OnlyAGatewaysThoughtLeavesAClosedModelsText) {
 }
 
 TEST(ConfiguredModels, AServerThatCanHaveItsOwnSystemPromptKeepsIt) {
-  for (const char* settings :
-       {"model: lmstudio/m", "model: ollama/m, backend: openai",
-        "backend: openai, model: m, url: 'http://h/v1'",
-        "backend: responses, model: m, url: 'http://h/v1'",
-        "backend: anthropic, model: m, url: 'http://h'"}) {
+  for (const char* settings : {"model: lmstudio/m", "model: ollama/m, backend: openai",
+                               "backend: openai, model: m, url: 'http://h/v1'",
+                               "backend: responses, model: m, url: 'http://h/v1'",
+                               "backend: anthropic, model: m, url: 'http://h'"}) {
     EXPECT_TRUE(NeedsOfSettings(settings).Has(Quirk::kOwnSystemPrompt)) << settings;
   }
   EXPECT_FALSE(NeedsOfSettings("model: openai/gpt-6.1-sol").Has(Quirk::kOwnSystemPrompt));

@@ -195,7 +195,8 @@ void RefuseHomePaths(CLI::App& program) {
   for (CLI::Option* option : program.get_options()) {
     if (std::ranges::count(kPathValues, ValueName(*option)) == 0) continue;
     // Unlike a check, a transformation precedes the option's other checks.
-    option->transform(CLI::Validator([](const std::string& path) { return HomePathProblem(path); }, ""));
+    option->transform(
+        CLI::Validator([](const std::string& path) { return HomePathProblem(path); }, ""));
   }
   for (CLI::App* command : program.get_subcommands([](CLI::App*) { return true; })) {
     RefuseHomePaths(*command);

@@ -69,9 +69,8 @@ class HomePaths(unittest.TestCase):
             [ROOT / "deploy/quickstart", "status", "--dir", "~/a"],
             [ROOT / "deploy/compose", "status", "--dir", "~/a"],
         ):
-            done = subprocess.run(
-                command, env=self.home.variables, cwd=self.home.path, capture_output=True, check=False
-            )
+            how = {"env": self.home.variables, "cwd": self.home.path}
+            done = subprocess.run(command, capture_output=True, check=False, **how)
             self.assertNotEqual(done.returncode, os.EX_OK)
             self.assertTrue(re.search(rb"\./~", done.stderr), done)
 

@@ -55,8 +55,8 @@ void StoreDefault(const fs::path& client, OtherDefault choice, const Context& co
   if (link.empty() || !MakeFolders(link.parent_path()).ok()) return;
   const StoredDefault stored = ReadStoredDefault(environment);
   const bool is_other = !stored.client.empty() && !AreClientsOfOneCouncil(stored.client, client);
-  const bool replaces = is_other ? ReplacesDefault(stored.client, choice, context)
-                                 : choice == OtherDefault::kReplace;
+  const bool replaces =
+      is_other ? ReplacesDefault(stored.client, choice, context) : choice == OtherDefault::kReplace;
   if (!stored.is_own) {
     if (replaces || !is_other) PointLinkAt(link, client);
     return;
@@ -83,10 +83,10 @@ bool OfferAsDefault(const Site& site, OtherDefault choice, const Context& contex
   const fs::path used = SelectedClientFile("");
   if (is_typed && Exists(used) && !AreClientsOfOneCouncil(used, site.ClientFile())) {
     const bool by_variable = used != ReadStoredDefault(environment).client;
-    context.Warn(Concat("your questions still go to the council of ", FolderWord(used),
-                        ". To ask this one, add --dir ", FolderWord(site.ClientFile()), ", or ",
-                        by_variable ? "unset DECENTD_CLIENT_CONFIG"
-                                    : "run this command with --make-default"));
+    context.Warn(Concat(
+        "your questions still go to the council of ", FolderWord(used),
+        ". To ask this one, add --dir ", FolderWord(site.ClientFile()), ", or ",
+        by_variable ? "unset DECENTD_CLIENT_CONFIG" : "run this command with --make-default"));
   }
   std::error_code missing;
   return fs::equivalent(used, site.ClientFile(), missing);

@@ -250,7 +250,8 @@ std::vector<std::string> NodesWithoutVote(const Plan& plan) {
 
 absl::Status InstallLocalModels(const std::set<size_t>& models, std::ostream& progress) {
   if (models.empty()) return absl::OkStatus();
-  const std::string problem = HomePathProblem(ProcessEnvironment()("DECENTD_MODEL_DIR").value_or(""));
+  const std::string problem =
+      HomePathProblem(ProcessEnvironment()("DECENTD_MODEL_DIR").value_or(""));
   if (!problem.empty()) return InvalidArgument("DECENTD_MODEL_DIR: ", problem);
   const absl::StatusOr<std::string> script = FindSharedFile("models/install_small_model.sh");
   if (!script.ok()) return script.status();
