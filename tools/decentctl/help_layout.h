@@ -81,7 +81,8 @@ inline constexpr help::Group kHelpGroups[] = {
     {"init", "Node", "--data --listen --http-listen --passphrase --passphrase-file"},
     {"drill", "Rounds", "--question --lie --rounds --timeout"},
     {"up,init,join,drill", "Advanced",
-     "--upgrade --port-base --no-test --reuse-keys --only-cards --epoch --keep --bin"},
+     "--upgrade --port-base --no-test --reuse-keys --only-cards --epoch --keep "
+     "--make-default --bin"},
     {"", "Connection", "--dir --config --node --roster --api-key-file --tls-authority"},
 };
 
