@@ -82,7 +82,8 @@ std::string ObstacleOfProposal(const RosterProposal& proposal) {
   if (proposal.awaited_members.empty()) return "";
   return Concat("the switch waits for ", Join(proposal.awaited_members, ", "),
                 ", because a member that has not joined would count as a stopped node. To switch "
-                "anyway, run 'decentctl roster retire'");
+                "anyway, run 'decentctl roster retire'. To keep the present members, approve the "
+                "proposal of 'decentctl roster propose --epoch ", proposal.epoch + uint64_t{1}, "'");
 }
 
 }  // namespace decentd

@@ -13,6 +13,7 @@ decentd_library(daemon
     folder_recovery.cc
     history_keeper.cc
     logging.cc
+    lost_seats.cc
     members_record.cc
     operator_actions.cc
     reload.cc

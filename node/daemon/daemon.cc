@@ -21,6 +21,7 @@
 #include "node/daemon/operator_actions.h"
 #include "node/daemon/file_limit.h"
 #include "node/daemon/logging.h"
+#include "node/daemon/lost_seats.h"
 #include "node/daemon/members_record.h"
 #include "node/daemon/model_config.h"
 #include "node/daemon/round_search.h"
@@ -60,6 +61,7 @@ absl::StatusOr<uint64_t> BindDatabase(const DaemonOptions& options, const Roster
                                       Store& store) {
   const std::string file = BindingFile(options.config);
   if (!options.accept_lost_database) return Bind(store, file);
+  if (absl::Status restored = RestoreLostSeats(store, roster); !restored.ok()) return restored;
   uint64_t lifetime = roster.parameters().longest_lifetime_ms;
   const absl::StatusOr<std::vector<SeatRecord>> adopted = seat_table::Read(store);
   if (!adopted.ok()) return adopted.status();
@@ -283,6 +285,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   absl::StatusOr<std::unique_ptr<Seats>> opened = Seats::Open(environment, *roster);
   if (!opened.ok()) return opened.status();
   Seats& seats = **opened;
+  if (options.accept_lost_database) {
+    if (absl::Status retired = seats.RetireBefore(roster->epoch()); !retired.ok()) return retired;
+  }
   RosterChanges changes({**identity, config.roster, *timed_store, notices, seats, *logger}, *roster);
   const std::jthread keeper_thread = keeper.Start(seats);
   std::jthread archives_thread = archives.Start(std::bind_front(&Seats::SendArchiveNotice, &seats));

@@ -64,7 +64,7 @@ class FolderStep {
     if (absl::Status stored = StoreAll(); !stored.ok()) return stored;
     if (read.ok()) return result_;
     // The other shelves can be intact.
-    Reject("the rounds of " + Named(shelf_.roster), read);
+    Reject("a round of " + Named(shelf_.roster), read);
     result_.cursor = absl::Base64Escape(PrefixEnd(first));
     return result_;
   }
@@ -156,10 +156,21 @@ absl::StatusOr<RecoveryStep> RecoverFromFolder(const SeatEnvironment& environmen
         Concat("the node finds no readable database in ", folder,
                "; expected a backup or a data directory that belongs to the node's user"));
   }
+  if (std::error_code ignored;
+      std::filesystem::equivalent(folder, environment.config.data_directory, ignored)) {
+    return absl::FailedPreconditionError("it is the node's present data directory");
+  }
   const absl::StatusOr<std::unique_ptr<Store>> store = OpenRocksDbForReading(folder);
   if (!store.ok()) return absl::FailedPreconditionError(store.status().message());
   const absl::StatusOr<std::vector<SeatRecord>> records = seat_table::Read(**store);
   if (!records.ok()) return absl::FailedPreconditionError(records.status().message());
+  for (const SeatRecord& record : *records) {
+    const std::optional<NodeIndex> self = seats.SelfIn(record.roster);
+    const absl::StatusOr<std::string> voter =
+        (*store)->Get(Concat(seat_table::TwinKeyspaceOf(record.keyspace), keys::kVoter));
+    if (!voter.ok() || !self || keys::FromBigEndian(*voter) == self->value) continue;
+    return absl::FailedPreconditionError("the database belongs to another member");
+  }
   for (FolderShelf& shelf : ShelvesOf(*records)) {
     absl::StatusOr<RecoveryStep> step =
         FolderStep(environment, seats, **store, std::move(shelf)).Run(after);

@@ -140,11 +140,10 @@ absl::Status Seats::OpenConfigured(const Roster& configured) {
   }
   // The operator cannot retire a roster while the node is stopped, so the older one makes room.
   // It is still active in a backup that was made during a change.
-  if (const std::vector<AdoptedPtr> both = served();
-      both.size() == 2 && both[1]->record.roster.epoch() < configured.epoch() &&
+  if (const std::vector<AdoptedPtr> live = served();
+      !live.empty() && live.back()->record.roster.epoch() < configured.epoch() &&
       configured.FindKey(environment_.identity.public_key())) {
-    absl::Status status = End(both[0], "this node has retired the round's roster");
-    if (!status.ok()) return status;
+    if (absl::Status status = RetireBefore(configured.epoch()); !status.ok()) return status;
   }
   if (absl::Status status = CheckAdoptable(configured); !status.ok()) return status;
   // The operator has replaced the file, so the previous rosters close.
@@ -180,8 +179,7 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::TakeStored(const SeatRecord& record,
 
 absl::StatusOr<Seats::AdoptedPtr> Seats::TakeNew(const Roster& roster,
                                                  const std::vector<AdoptedPtr>& replaced) {
-  const SeatRecord record{roster, seat_table::KeyspaceOf(all().size()),
-                          SeatRecord::State::kActive, Driver::Clock().unix_ms};
+  const SeatRecord record{roster, NextKeyspace(), SeatRecord::State::kActive, Driver::Clock().unix_ms};
   absl::StatusOr<WriteBatch> writes = Inherited(environment_.store, record);
   if (!writes.ok()) return writes.status();
   seat_table::Put(record, &*writes);
@@ -213,6 +211,15 @@ void Seats::Add(AdoptedPtr adopted) {
   std::lock_guard lock(mutex_);
   adopted_.push_back(std::move(adopted));
   std::ranges::stable_sort(adopted_, {}, [](const auto& one) { return one->record.roster.epoch(); });
+}
+
+// After a repair, the table can have gaps.
+std::string Seats::NextKeyspace() const {
+  const std::vector<SeatRecord> records = Records();
+  size_t number = records.size();
+  const auto is_taken = [&](const SeatRecord& one) { return one.keyspace >= seat_table::KeyspaceOf(number); };
+  while (std::ranges::any_of(records, is_taken)) ++number;
+  return seat_table::KeyspaceOf(number);
 }
 
 absl::Status Seats::Save(const SeatRecord& record) {
@@ -315,6 +322,16 @@ void Seats::Switch() {
   AdvanceFile(both[0]->record.roster, both[1]->record.roster);
   switched_epoch_ = both[1]->record.roster.epoch();
   environment_.logger->info("new questions use {}", Named(both[1]->record.roster));
+}
+
+absl::Status Seats::RetireBefore(uint32_t epoch) {
+  std::lock_guard changing(changing_);
+  for (const AdoptedPtr& one : served()) {
+    if (one->record.roster.epoch() >= epoch || one == served().back()) continue;
+    const absl::Status ended = End(one, "this node has retired the round's roster");
+    if (!ended.ok()) return ended;
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Seats::AbandonNewest() {

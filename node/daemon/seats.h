@@ -36,6 +36,9 @@ class Seats final : public Council, public Seating {
                                                      const Roster& configured);
   ~Seats() override;
 
+  // A backup or a repair can bring back a roster that the node has left, with its removed members.
+  // Retires those before this epoch, but never the newest one.
+  absl::Status RetireBefore(uint32_t epoch);
   // Ends closing rosters and deletes old rounds. Call it every few seconds.
   void Maintain();
   // Deletes the rounds that exceed the retention, and waits for the disk. Returns the number of
@@ -133,6 +136,7 @@ class Seats final : public Council, public Seating {
   absl::StatusOr<AdoptedPtr> TakeStored(const SeatRecord& record,
                                         const std::optional<NodeSet>& removed = std::nullopt);
   absl::StatusOr<AdoptedPtr> FindOrAddRetired(const Roster& roster);
+  std::string NextKeyspace() const;
   absl::Status Save(const SeatRecord& record);
   void Add(AdoptedPtr adopted);
   // Changes the stored state, then the state in memory.

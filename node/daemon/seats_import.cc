@@ -41,7 +41,7 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::FindOrAddRetired(const Roster& roster) 
   for (const AdoptedPtr& one : all()) {
     if (one->record.roster.cluster_id() == roster.cluster_id()) return one;
   }
-  const SeatRecord record{roster, seat_table::KeyspaceOf(all().size()), SeatRecord::State::kRetired,
+  const SeatRecord record{roster, NextKeyspace(), SeatRecord::State::kRetired,
                           Driver::Clock().unix_ms};
   if (absl::Status status = Save(record); !status.ok()) return status;
   auto added = std::make_shared<Adopted>(environment_, record, nullptr, nullptr);

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/daemon/lost_seats.h"
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/database_check.h"
 #include "node/runtime/database/keys.h"
@@ -153,6 +154,43 @@ TEST_F(TwinTest, ALostDatabaseSuspendsOnlyTheCouncilsRounds) {
     EXPECT_TRUE(Submit(Solo(roster, "alice", true)).ok());
     EXPECT_TRUE(absl::IsFailedPrecondition(Submit(Solo(roster, "bob", false)).status()));
   }
+}
+
+// A repair keeps any old version of each record, or none.
+TEST_F(TwinTest, AnyStateOfTheSeatTableAfterARepairKeepsAllRounds) {
+  std::vector<RoundId> rounds;
+  for (uint32_t epoch = 1; epoch <= 3; ++epoch) {
+    ASSERT_TRUE(Open(Shared(epoch)).ok());
+    rounds.push_back(Submit(Solo(Shared(epoch), "alice", true)).value());
+    Cancel(Shared(epoch), rounds.back());
+  }
+  seats_.reset();
+  const std::vector<SeatRecord> records = seat_table::Read(store_).value();
+  for (int fates = 0; fates < 8; ++fates) {
+    SCOPED_TRACE(fates);
+    WriteBatch repair;
+    for (size_t i = 0; i < records.size(); ++i) {
+      seat_table::Remove(records[i], &repair);
+      if ((fates >> i & 1) != 0) seat_table::Put({records[i].roster, records[i].keyspace}, &repair);
+    }
+    ASSERT_TRUE(store_.WriteSynced(repair).ok());
+    ASSERT_EQ(RestoreLostSeats(store_, Shared(3)), absl::OkStatus());
+    ASSERT_EQ(Open(Shared(3)), absl::OkStatus());
+    ASSERT_EQ(seats_->RetireBefore(3), absl::OkStatus());
+    EXPECT_EQ(States(), (std::vector<std::string>{"1 retired", "2 retired", "3 active"}));
+    for (uint32_t i = 0; i < rounds.size(); ++i) {
+      EXPECT_EQ(seats_->GetRound(rounds[i]).value_or(RoundSummary{}).epoch, i + 1);
+    }
+    seats_.reset();
+  }
+}
+
+TEST_F(TwinTest, ANewRosterTakesNoKeyspaceAfterAGapInTheTable) {
+  WriteBatch table;
+  seat_table::Put({Shared(2), seat_table::KeyspaceOf(1)}, &table);
+  ASSERT_TRUE(store_.WriteSynced(table).ok());
+  ASSERT_TRUE(Open(Shared(3)).ok());
+  EXPECT_EQ(States(), (std::vector<std::string>{"2 closing", "3 active"}));
 }
 
 TEST_F(TwinTest, ALocalProofAmongTheCouncilsRoundsIsADamage) {

@@ -4,7 +4,7 @@ import time
 import unittest
 
 from exit_statuses import REFUSED
-from shared_council import QUESTION, SharedCouncil, follow
+from shared_council import QUESTION, SharedCouncil, advised, follow
 
 FOUNDERS = "alice bob carol dave"
 EVERYONE = (*FOUNDERS.split(), "erin", "frank")
@@ -72,7 +72,7 @@ class Addition(unittest.TestCase):
         self.assertEqual(self.dave.json("ask", QUESTION)["roster_epoch"], 2)
 
     def test_a_later_epoch_ends_the_wait(self):
-        later = self.alice.json("roster", "propose", "--epoch", 3)
+        later = self.alice.json(*advised(self.alice.run("status").stdout, "roster propose")[1:])
         for member in self.members:
             member.run("roster", "approve", later["id"])
         wait_switched(self.members, later)
@@ -97,7 +97,7 @@ class Replacement(unittest.TestCase):
         for command in ["status"], ["status", "--details"], ["roster", "status"]:
             shown = dave.run(*command, expect=None).stdout
             self.assertIn(refusal, shown)
-            self.assertNotIn("roster approve", shown)
+            self.assertNotRegex(shown, "roster approve|whether")
 
 
 if __name__ == "__main__":

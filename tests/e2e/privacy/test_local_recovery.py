@@ -67,6 +67,7 @@ class LocalRounds(unittest.TestCase):
         (alice.home / "data").rename(alice.home / "data.old")
         shutil.copytree(self.backup, alice.home / "data")
         alice.run(*ACCEPT)
+        self.assertEqual(alice.states(), ["retired", "active"])
         self.ask_own_model(alice)
         self.assertEqual(self.recover(alice, "data.old"), 2)
         self.check_whole(alice)
@@ -90,8 +91,9 @@ class LocalRounds(unittest.TestCase):
     def test_no_other_folder_brings_a_local_round(self):
         self.alice.run("backup", "--out", self.backup)
         recover = "rounds", "recover", "--from-folder"
-        for folder, status in (self.backup, ERROR), (self.backup / "files", ERROR), ("none", USAGE):
-            self.bob.run(*recover, folder, expect=status)
+        for folder in self.backup, self.backup / "files", "data", self.carol.home / "data":
+            self.bob.run(*recover, folder, expect=ERROR)
+        self.bob.run(*recover, "missing", expect=USAGE)
         self.assertEqual(self.bob.json("rounds", "ls")["rounds"], [])
 
     def test_a_slow_answer_outlives_its_roster_and_a_stop_without_peers(self):

@@ -1,5 +1,6 @@
 #include "tools/decentctl/operate/doctor/roster.h"
 
+#include <algorithm>
 #include <string>
 
 namespace decentd::doctor {
@@ -8,6 +9,10 @@ Findings CheckRosterChanges(const RosterStanding& standing,
                             const std::vector<RosterProposal>& proposals,
                             const Invocation& invocation) {
   Findings findings;
+  const auto removal = std::ranges::find_if(proposals, &RosterProposal::HasRemovedThisNode);
+  if (removal != proposals.end() && standing.IsLeftBehind()) {
+    return {{State::kFailure, "roster", RemovalInWords(*removal), "stop this node"}};
+  }
   if (!standing.claims.empty()) {
     findings.push_back({standing.IsLeftBehind() ? State::kFailure : State::kWarning, "roster",
                         standing.InWords(), invocation.WithFlagsInAdvice(standing.Remedy())});

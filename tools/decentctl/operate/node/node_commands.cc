@@ -421,7 +421,8 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (reached.empty()) first = &*client;
     reached.push_back(*status);
     std::erase_if(proposals, [&](const RosterProposal& one) { return standing.Outdates(one); });
-    const std::string proposed = DescribeStanding(standing, context) +
+    const bool is_removed = std::ranges::any_of(proposals, &RosterProposal::HasRemovedThisNode);
+    const std::string proposed = (is_removed ? "" : DescribeStanding(standing, context)) +
                                  DescribeProposals(proposals, context.invocation);
     const MemberNames names(setup.TrustedFor(status->cluster_id));
     if (!one_table && !options.json) {
