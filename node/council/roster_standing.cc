@@ -83,7 +83,8 @@ std::string ObstacleOfProposal(const RosterProposal& proposal) {
   return Concat("the switch waits for ", Join(proposal.awaited_members, ", "),
                 ", because a member that has not joined would count as a stopped node. To switch "
                 "anyway, run 'decentctl roster retire'. To keep the present members, approve the "
-                "proposal of 'decentctl roster propose --epoch ", proposal.epoch + uint64_t{1}, "'");
+                "proposal of 'decentctl roster propose --epoch ",
+                proposal.epoch + uint64_t{1}, "'");
 }
 
 }  // namespace decentd

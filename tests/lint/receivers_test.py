@@ -53,6 +53,7 @@ CONFINED = {
         "node/proof/verify.cc",
         # These read the node's own database.
         "node/api/ask/proofs.cc",
+        "node/daemon/folder_recovery.cc",
         "node/daemon/round_cache.cc",
         "node/runtime/database/database_check.cc",
         # Their reports say that the round is local.
