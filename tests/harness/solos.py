@@ -303,9 +303,9 @@ def random_reply(numbers, thinks):
     thoughts = [
         "",
         "\n\n",
-        f"<thinking>\n{THOUGHT}\n</thinking>\n\n",
-        f"<thinking>{THOUGHT} before the END of `</thinking>` thoughts.</thinking>",
-        f"<thinking>{THOUGHT}\n\nQ: why?</thinking> ",
+        f"<think>\n{THOUGHT}\n</think>\n\n",
+        f"<think>{THOUGHT} before the END of `</think>` thoughts.</think>",
+        f"<think>{THOUGHT}\n\nQ: why?</think> ",
     ]
     words = ["Grüße", "3 < 4", "[km]", "中文。", "🙂", "\n\n", "EN", "Q", "```", "{}", "It is."] * 4
     words += ["END", "\n\nQ:", "`<think>`"]

@@ -86,7 +86,7 @@ class Solos(unittest.TestCase):
             self.assertEqual(solo.finish().text, "Paris. ")
 
     def test_a_stop_sequence_within_a_thought_costs_neither_answer_nor_stream(self):
-        script, resumed = held(f"<thinking>{THOUGHT} END</thinking>Paris{WAIT}. END")
+        script, resumed = held(f"<think>{THOUGHT} END</think>Paris{WAIT}. END")
         self.addCleanup(resumed.set)
         solo = self.council.solo(self.clients[2], 1, script, stop=STOPS)
         self.assertEqual((next(solo)[0], script.calls[-1].body["stream"]), ("P", True))

@@ -138,7 +138,7 @@ class Loop(unittest.TestCase):
         chat.enter("/file missing.txt")
         chat.enter("How much?")
         self.assertEqual(chat.prompt, "qwen")
-        self.assertRegex(self.heard()[0], r'(?s)^How much\?.*a\.png.*"dose.txt".*5 mg')
+        self.assertRegex(self.heard()[0], r'(?s)^\s*How much\?.*a\.png.*"dose.txt".*5 mg')
         self.assertIn("image/png", str(self.models.last_question))
         chat.enter("And then?")
         self.assertEqual(self.heard()[-1], "And then?")

@@ -79,6 +79,7 @@ EXCUSED = {
     "needs a stopped or a faulty node": """db check, db compact, db repair, evidence export,
         evidence verify""",
     "calls the usual ports of model servers": "models",
+    "needs a person at a terminal": "chat",
     "has its own case, with scripted members": "drill",
 }
 

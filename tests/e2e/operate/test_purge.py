@@ -28,7 +28,7 @@ class Purge(unittest.TestCase):
         systemctl.write_text('#!/bin/sh\necho "$2" >> "$HOME/calls"\n')
         systemctl.chmod(0o755)
         home.variables["PATH"] = f"{home.path}:{home.variables['PATH']}"
-        home.up("scripted", "--autostart")
+        home.up("scripted", "--autostart", "--make-default")
         home.run("ask", "My diagnosis?")
         home.run("hook", "install")
         home.run("keys", "set", "openai", text="secret-stored")

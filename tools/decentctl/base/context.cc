@@ -1,6 +1,7 @@
 #include "tools/decentctl/base/context.h"
 
 #include <poll.h>
+#include <signal.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -46,10 +47,17 @@ std::optional<bool> Context::Confirms(std::string_view question) const {
   if (tcgetpgrp(STDERR_FILENO) >= 0) keyboard.open("/dev/tty");
   if (!keyboard.is_open() && isatty(STDIN_FILENO) == 0) return std::nullopt;
   tcflush(STDERR_FILENO, TCIFLUSH);  // keys from before the question do not answer it
+  // Unlike a read, ppoll ends with Ctrl-C in a command that outlives the signal. A Ctrl-C right
+  // after the question stays pending until then.
+  sigset_t ctrl_c, before;
+  sigemptyset(&ctrl_c);
+  sigaddset(&ctrl_c, SIGINT);
+  pthread_sigmask(SIG_BLOCK, &ctrl_c, &before);
   err << question << " [y/N] " << std::flush;
-  // Unlike a read, this ends with Ctrl-C in a command that outlives the signal.
   pollfd typed{STDERR_FILENO, POLLIN, 0};
-  if (keyboard.is_open() && poll(&typed, 1, -1) < 0) {
+  const bool interrupted = keyboard.is_open() && ppoll(&typed, 1, nullptr, &before) < 0;
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (interrupted) {
     err << std::endl;
     return false;
   }
