@@ -361,6 +361,7 @@ class User:
     def interrupt(self):
         """Leaves a round open during the next change."""
         marker, home, self.is_last_stored = self.text(self.present), self.home, False
+        self.last = None  # `ask -c` never falls back to the conversation before
         for provider in self.present:
             self.server.hold(provider, ANSWER)
         command = [home.decentctl, "ask", marker, "--quiet", "--no-history"]
