@@ -54,7 +54,8 @@ TEST(RosterInWordsTest, NamesTheOptionThatLetsFewWorkersShareAResult) {
 TEST(RosterInWordsTest, HasTheDelayThatAMemberCanCause) {
   RosterParameters parameters;
   parameters.patience_min_ms = 20'000;
-  EXPECT_THAT(RosterInWords(Make(4, 4, parameters)), AllOf(HasSubstr("20s"), HasSubstr("40s")));
+  EXPECT_THAT(RosterInWords(Make(4, 4, parameters)),  // a round has two phases
+              AllOf(HasSubstr("40s"), ::testing::Not(HasSubstr("20s"))));
 }
 
 TEST(RosterInWordsTest, ADisputeReachesTheSoftDeadline) {
