@@ -153,7 +153,7 @@ class TwoCouncils(unittest.TestCase):
         home, other = Home(self), ("--dir", "other")
         home.run("up", "scripted", "scripted", *other, "--port-base", home.base + 20)
         self.addCleanup(home.run, "down", *other)
-        home.up("scripted")
+        home.up("scripted", "--make-default")
         home.run("ask", "Public?")
         home.run("ask", "Private?", *other)
         for words in ["ask", "-c", "Why?"], ["check"]:
