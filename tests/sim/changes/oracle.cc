@@ -5,6 +5,7 @@
 #include "node/base/text/text.h"
 #include "node/proof/verify.h"
 #include "node/runtime/database/archive.h"
+#include "node/runtime/database/keys.h"
 
 namespace decentd::sim::changes {
 namespace {
@@ -24,6 +25,10 @@ bool Withstands(const Roster& limits, const Roster& members, const std::set<int>
   }
   return nodes <= limits.f() && workers <= limits.panel_faulty(Phase::kAnswer) &&
          evaluators <= limits.panel_faulty(Phase::kSheet);
+}
+
+bool HasJournalOf(const Store& disk, const RoundId& round) {
+  return disk.Get(keys::OfRecord(round, 0)).ok();
 }
 
 std::string Subject(const Asked& asked) {
@@ -187,8 +192,9 @@ bool Oracle::HasSettled(const Roster& last) const {
   const auto waits = [&](const auto& entry) {
     const Asked& asked = entry.second;
     SimSeat& seat = machines_[asked.machine]->SeatOf(asked.arena->cluster.roster());
+    // The disk counts, because a replica forgets a round before its record is durable.
     return IndexIn(last, asked.machine) && seat.up() &&
-           seat.node().replica().OpenSummary(asked.round, seat.node().Clock());
+           HasJournalOf(seat.node().disk(), asked.round);
   };
   return std::ranges::all_of(last.nodes(), has_settled) &&
          std::ranges::none_of(site_.questions, waits);
