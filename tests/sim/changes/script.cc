@@ -20,12 +20,12 @@ class ScriptWriter {
 
   Script Write() && {
     const Roster& first = script_.first;
-    Propose(Changed(first, 2), random_.Between(1'000, 8'000));
+    Propose(first, 2, random_.Between(1'000, 8'000));
     const Roster second = script_.proposals.front().roster;
     const int kind = random_.Index(10);
-    if (kind == 0) Propose(Changed(first, 2), random_.Between(1'000, 8'000));
-    if (kind == 1) Propose(Changed(first, 3), random_.Between(1'000, 40'000));
-    if (kind == 2) Propose(Changed(second, 3), random_.Between(10'000, 45'000));
+    if (kind == 0) Propose(first, 2, random_.Between(1'000, 8'000));
+    if (kind == 1) Propose(first, 3, random_.Between(1'000, 40'000));
+    if (kind == 2) Propose(second, 3, random_.Between(10'000, 45'000));
     script_.machines = machines_;
     for (Proposal& proposal : script_.proposals) DrawOperators(proposal);
     DrawFaults();
@@ -73,8 +73,8 @@ class ScriptWriter {
     return {epoch, std::move(nodes), std::move(parameters)};
   }
 
-  void Propose(Roster roster, int64_t at_ms) {
-    script_.proposals.push_back({std::move(roster), at_ms, random_.Index(script_.first.n())});
+  void Propose(const Roster& base, uint32_t epoch, int64_t at_ms) {
+    script_.proposals.push_back({Changed(base, epoch), at_ms, random_.Index(script_.first.n())});
   }
 
   void DrawOperators(Proposal& proposal) {
