@@ -63,7 +63,7 @@ class Gate(unittest.TestCase):
         user = self.user
         user.sh("decentctl review HEAD && decentctl down")
         self.addCleanup(user.home.run, "down", "--dir", "second")
-        user.home.up(user.model_of(user.hosted), "--no-test", "--dir", "second")
+        user.home.up(user.model_of(user.hosted), "--no-test", "--dir", "second", "--make-default")
         user.hook().write_text(user.hook().read_text().replace("review", "review --dir ../second"))
         user.commit({"a.py": "pushed_code()\n"})
         for _ in range(2):
