@@ -22,6 +22,7 @@ PRODUCT = ("crypto/", "storage/", "proto/", "node/", "tools/", "cmake/", "CMake"
 MODULES = (
     ("node/core/aggregate", "tests/(aggregate|selection)"),
     ("node/council/", "tests/(api|questions/asking)"),
+    ("node/membership/", "notices_test|seats_test|sim_brief_changes_test"),
     ("node/questions/report/", "tests/api"),
     ("node/stored/", "config_test|e2e_stored_settings"),
     ("node/base/process/", "llm_test|documents_test"),

@@ -51,7 +51,7 @@ Target Documents() {
       const char* part :
       {R"(<workbook><sheet name="a" r:id="styles"/><si><t>a_x000D_</t></si><numFmts><f numFmtId="1" formatCode="[>5]#,##0.0E+0;# ?/?;d [h]:mm:ss.0"/></numFmts><cellXfs><xf numFmtId="1"/></cellXfs><row r="2"><c r="B2" t="s"><v>0</v></c><c><v>7e3</v></c><c><v>-1.5</v></c><c><v>2.5</v></c></row></workbook>)",
        R"(<document><num w:numId="1"><lvl w:ilvl="0"><start w:val="4"/><numFmt w:val="upperRoman"/><lvlText w:val="%1."/></lvl></num><tbl><tr><tc><tcPr><gridSpan w:val="2"/></tcPr><p><pPr><numPr><numId w:val="1"/></numPr></pPr><ins><r><t>a</t><footnoteReference w:id="1"/></r></ins></p></tc></tr></tbl></document>)",
-       R"(<presentation show="0"><sldId r:id="styles"/><sp><p><r><t>a</t></r></p></sp><pic/></presentation>)"}) {
+       R"(<presentation show="1"><sldId r:id="styles"/><sp><p><r><t>a</t></r></p></sp><pic/></presentation>)"}) {
     Require(ReadOffice(ArchiveOf(part)).ok());
     target.seeds.insert(target.seeds.end(), {part, ArchiveOf(part)});
   }
