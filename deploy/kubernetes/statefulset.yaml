@@ -46,7 +46,7 @@ spec:
         # the node's card at each, and waits for the roster. It mounts only this pod's values of the
         # Secrets. It copies them, because a node rejects a secret that its group can read.
         - name: identity
-          image: decentd:0.13.0
+          image: decentd:0.14.0
           command:
             - /bin/sh
             - -euc
@@ -121,7 +121,7 @@ spec:
             limits: {memory: 640Mi}
       containers:
         - name: decentd
-          image: decentd:0.13.0
+          image: decentd:0.14.0
           ports:
             - {name: peers, containerPort: 7400}
             - {name: http, containerPort: 8400}
