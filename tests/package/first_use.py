@@ -75,6 +75,18 @@ class FirstUse(unittest.TestCase):
         self.shell("decentctl down; decentctl up scripted scripted scripted scripted")
         self.assertIn("Canberra", self.shell("decentctl ask 'What is the capital of Australia?'"))
         self.shell("decentctl drill --attack inflate")
+        self.use_chat()
+
+    def use_chat(self):
+        """The line editor completes a command, and deletes a wide character."""
+        script = r"""shown() { until grep -qs "$1" screen; do sleep 0.1; done; }
+            rm -f screen
+            { shown 'council>'; printf '/expl\t'; shown explain
+              printf '\025The capital of Australia? 你好\177\r'; shown More:; printf '\004'
+            } | TERM=xterm LANG=C.UTF-8 script -qefc 'decentctl chat' screen"""
+        self.assertIn("Canberra", self.shell("cat >chat.sh; timeout 60 sh chat.sh", text=script))
+        newest = json.loads(self.shell("decentctl rounds ls --json"))["rounds"][0]
+        self.assertEqual(newest["question"], "The capital of Australia? 你")
 
     def use_package(self, suite, package):
         self.start(roots.for_package(suite, package))
@@ -89,6 +101,7 @@ class FirstUse(unittest.TestCase):
 
     def use_archive(self, suite, archive):
         self.start(roots.clean(suite))
+        self.shell("ldconfig -p | grep libedit", expect=1)
         self.system.copy(archive, "/opt/archive.tar.gz")
         self.shell("""tar xzf /opt/archive.tar.gz; mv decentd-* 'a b:c'; mkdir bin
                       ln -s '../a b:c/bin/decentctl' bin
