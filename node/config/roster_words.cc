@@ -86,7 +86,8 @@ int WithstoodMembers(const Roster& roster) {
   return std::min(roster.panel_faulty(Phase::kAnswer), roster.panel_faulty(Phase::kSheet));
 }
 
-std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& next) {
+std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& next,
+                                          const std::vector<std::string>& early_switchers) {
   const auto only_in = [](const Roster& roster, const Roster& other) {
     std::vector<std::string> names;
     for (const RosterNode& node : roster.nodes()) {
@@ -99,6 +100,11 @@ std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& n
   if (!removed.empty()) {
     return {Concat("the switch does not wait for ", added, ", because it ends the access of ", removed,
                    ". A new member counts as a stopped node until it has joined")};
+  }
+  if (!early_switchers.empty()) {
+    return {Concat("let ", added, " join before you approve, because the older release of ",
+                   Join(early_switchers, ", "),
+                   " switches without waiting. A new member then counts as a stopped node")};
   }
   if (next.f() == present.f()) return {};  // the switch waits for all of them
   return {Concat("without ", added, ", the council withstands no more faults than it does now")};

@@ -12,7 +12,9 @@ namespace decentd {
 // One sentence for each weak setting.
 std::vector<std::string> RosterWarnings(const Roster& roster);
 // One sentence if `next` withstands less than it promises until its new members have joined.
-std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& next);
+// `early_switchers`: the members that do not wait for them.
+std::vector<std::string> NewcomerWarnings(const Roster& present, const Roster& next,
+                                          const std::vector<std::string>& early_switchers = {});
 // Those of RosterWarnings that do not depend on the members.
 std::vector<std::string> RuleWarnings(const Roster& roster);
 // That for workers who could share a result only with the option `majority`.

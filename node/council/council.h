@@ -165,6 +165,7 @@ struct NodeStatus {
   bool shared = true;                  // the roster has a node of another operator
   // Why no new round could end. Empty with a quorum, and while the node's links are coming up.
   std::string no_quorum{};
+  bool rejects_questions = false;  // the council has moved on, and Submit has the details
   bool linking = false;  // some members are missing, but their links can still be coming up
   // The rounds for which a closing roster waits: open ones, and those that ended since the start.
   uint64_t awaited_open = 0, awaited_ended = 0;

@@ -29,7 +29,9 @@ RosterStanding RosterStandingOf(const NodeStatus& status, const std::vector<Peer
   RosterStanding standing{.own_epoch = status.epoch,
                           .has_quorum = status.reachable + silent >= status.n - status.f};
   for (const PeerInfo& peer : peers) {
-    if (peer.epoch != status.epoch || SharesAnotherRoster(peer, peers)) continue;
+    if (peer.epoch != status.epoch) continue;
+    if (peer.version.starts_with("0.13.")) standing.early_switchers.push_back(peer.name);
+    if (SharesAnotherRoster(peer, peers)) continue;
     const bool is_later = peer.reported_epoch > status.epoch;
     if (!is_later && !peer.reports_unknown_key) continue;
     standing.claims.push_back(

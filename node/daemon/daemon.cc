@@ -58,9 +58,10 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadKey(const NodeConfig& confi
 }
 
 absl::StatusOr<uint64_t> BindDatabase(const DaemonOptions& options, const Roster& roster,
-                                      Store& store) {
+                                      const PublicKey& key, Store& store) {
   const std::string file = BindingFile(options.config);
   if (!options.accept_lost_database) return Bind(store, file);
+  if (absl::Status own = CheckOwnDatabase(store, key, options.config.name); !own.ok()) return own;
   if (absl::Status restored = RestoreLostSeats(store, roster); !restored.ok()) return restored;
   uint64_t lifetime = roster.parameters().longest_lifetime_ms;
   const absl::StatusOr<std::vector<SeatRecord>> adopted = seat_table::Read(store);
@@ -234,7 +235,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   }
   absl::StatusOr<std::unique_ptr<DiskStore>> store = OpenRocksDbStore(database);
   if (!store.ok()) return store.status();
-  absl::StatusOr<uint64_t> boot = BindDatabase(options, *roster, **store);
+  absl::StatusOr<uint64_t> boot = BindDatabase(options, *roster, (*identity)->public_key(), **store);
   if (!boot.ok()) return boot.status();
   if (options.accept_lost_database) {
     logger->warn("history: this node begins a new log; 'decentctl audit' reports it as reset");

@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "node/base/text/text.h"
 #include "node/config/earlier_rosters.h"
+#include "node/daemon/lost_seats.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/texts.h"
 #include "storage/rocksdb_peek.h"
@@ -164,13 +165,9 @@ absl::StatusOr<RecoveryStep> RecoverFromFolder(const SeatEnvironment& environmen
   if (!store.ok()) return absl::FailedPreconditionError(store.status().message());
   const absl::StatusOr<std::vector<SeatRecord>> records = seat_table::Read(**store);
   if (!records.ok()) return absl::FailedPreconditionError(records.status().message());
-  for (const SeatRecord& record : *records) {
-    const std::optional<NodeIndex> self = seats.SelfIn(record.roster);
-    const absl::StatusOr<std::string> voter =
-        (*store)->Get(Concat(seat_table::TwinKeyspaceOf(record.keyspace), keys::kVoter));
-    if (!voter.ok() || !self || keys::FromBigEndian(*voter) == self->value) continue;
-    return absl::FailedPreconditionError("the database belongs to another member");
-  }
+  const absl::Status own =
+      CheckOwnDatabase(**store, environment.identity.public_key(), environment.config.name);
+  if (!own.ok()) return own;
   for (FolderShelf& shelf : ShelvesOf(*records)) {
     absl::StatusOr<RecoveryStep> step =
         FolderStep(environment, seats, **store, std::move(shelf)).Run(after);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "node/base/text/text.h"
 #include "node/proof/bundle.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
@@ -48,6 +49,23 @@ absl::StatusOr<std::optional<Roster>> RosterOfProofs(Store& store, const std::st
 }
 
 }  // namespace
+
+absl::Status CheckOwnDatabase(const Store& store, const PublicKey& key, const std::string& name) {
+  const absl::StatusOr<std::vector<SeatRecord>> records = seat_table::Read(store);
+  if (!records.ok()) return absl::FailedPreconditionError(records.status().message());
+  for (const SeatRecord& record : *records) {
+    const absl::StatusOr<std::string> voter =
+        store.Get(Concat(seat_table::TwinKeyspaceOf(record.keyspace), keys::kVoter));
+    if (!voter.ok()) continue;
+    const uint64_t index = keys::FromBigEndian(*voter);
+    if (index >= record.roster.nodes().size()) continue;  // `db check` reports the damage
+    const RosterNode& owner = record.roster.nodes()[index];
+    if (owner.key == key || owner.name == name) continue;
+    return absl::FailedPreconditionError(
+        Concat("the database belongs to the member ", owner.name, "; use one of your own node"));
+  }
+  return absl::OkStatus();
+}
 
 absl::Status RestoreLostSeats(Store& store, const Roster& configured) {
   absl::StatusOr<std::vector<SeatRecord>> records = seat_table::Read(store);

@@ -289,7 +289,8 @@ NodeStatus Seats::Status() {
   whole.shared = own_nodes().IsShared(present->record.roster);
   if (whole.reachable < whole.n - whole.f) AddClaimsOfPeers(Peers(), whole);
   const std::lock_guard lock(mutex_);
-  if (!rejection_.ok() || !whole.voting) whole.no_quorum.clear();  // Submit names the deeper cause
+  whole.rejects_questions = !rejection_.ok();
+  if (whole.rejects_questions || !whole.voting) whole.no_quorum.clear();  // Submit names the deeper cause
   return whole;
 }
 

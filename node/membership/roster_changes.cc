@@ -80,7 +80,7 @@ RosterProposal RosterChanges::Report(const Roster& base, const Roster& next) con
                         .epoch = next.epoch(),
                         .line = EncodeRosterLine(next),
                         .changes = RosterDifferences(base, next),
-                        .warnings = NewcomerWarnings(base, next),
+                        .warnings = NewcomerWarnings(base, next, seats_.Standing().early_switchers),
                         .approvals_needed = base.quorum(),
                         .removes_this_node = !next.FindKey(self_)};
   for (const RosterNode& node : base.nodes()) {
@@ -206,7 +206,8 @@ absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
     if (roster.ok() && IsRosterCode(id_or_line, roster->cluster_id())) return roster;
   }
   return absl::NotFoundError(
-      "this node has no proposal with this id; 'decentctl status' lists the proposals. If the node "
+      "this node has no proposal with this id; 'decentctl status' lists the proposals, and you need "
+      "all eight groups of the id. If the node "
       "has no link to the proposer, run 'decentctl join' with the line that 'roster propose' has "
       "printed. If the others have already switched, use the line of their 'decentctl roster "
       "line'");

@@ -95,7 +95,7 @@ absl::Status CheckPresence(const ApiAccess& access, const Query& query, const Ro
   if (query.members.empty() || query.local) return absl::OkStatus();
   if (access.council.GetRound(round).ok()) return absl::OkStatus();
   const NodeStatus status = access.council.Status();
-  if (status.linking && !waits) return absl::OkStatus();
+  if (status.rejects_questions || (status.linking && !waits)) return absl::OkStatus();
   const Roster roster = access.roster();
   return CheckChosenArePresent(RosterOf(roster, round, query), UnreachableIn(status, roster));
 }

@@ -93,7 +93,8 @@ class Replacement(unittest.TestCase):
         wait_switched(staying, proposal)
 
         refusal = dave.wait(lambda: dave.proposals()[proposal["id"]]["refusal"], "is left behind")
-        self.assertIn(refusal, dave.run("ask", QUESTION, expect=REFUSED).stderr)
+        for choice in [], ["-m", "alice"], ["-m", "alice,bob,carol"]:
+            self.assertIn(refusal, dave.run("ask", QUESTION, *choice, expect=REFUSED).stderr)
         for command in ["status"], ["status", "--details"], ["roster", "status"]:
             shown = dave.run(*command, expect=None).stdout
             self.assertIn(refusal, shown)

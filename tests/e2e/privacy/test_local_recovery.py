@@ -5,7 +5,7 @@ import signal
 import time
 import unittest
 
-from exit_statuses import ERROR, REFUSED, USAGE
+from exit_statuses import ERROR, REFUSED, UNREACHABLE, USAGE
 from fake_model import ANSWER
 from operators import Member
 from programs import concurrently
@@ -95,6 +95,10 @@ class LocalRounds(unittest.TestCase):
             self.bob.run(*recover, folder, expect=ERROR)
         self.bob.run(*recover, "missing", expect=USAGE)
         self.assertEqual(self.bob.json("rounds", "ls")["rounds"], [])
+        self.bob.kill()
+        (self.bob.home / "data").rename(self.bob.home / "data.old")
+        shutil.copytree(self.backup, self.bob.home / "data")
+        self.assertIn("alice", self.bob.run(*ACCEPT, expect=UNREACHABLE).stderr)
 
     def test_a_slow_answer_outlives_its_roster_and_a_stop_without_peers(self):
         alice, models = self.alice, self.council.models

@@ -11,6 +11,9 @@ class BesideRelease(unittest.TestCase):
     def test_a_new_node_among_old_ones(self):
         council = SharedCouncil(self, release=NEWEST, old=("hub", "alice", "bob"))
         *others, carol = _, alice, _, _ = council.found()
+        addition = carol.json("roster", "propose", "--add", council.create("erin").card)
+        self.assertRegex(" ".join(addition["warnings"]), "erin.* hub")
+        carol.run("roster", "propose", "--withdraw")
         carol.kill()
         council.change_a_rule(others, 2)
         claims, _ = return_after_changes(self, carol, alice)
