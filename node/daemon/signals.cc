@@ -45,7 +45,9 @@ bool CanAnswerWaitingClients(const RunningNode& node) {
 
 // A second SIGTERM does not end the wait, because some supervisors signal a process and its group.
 void DrainClients(const RunningNode& node) {
-  if (!CanAnswerWaitingClients(node)) return;
+  // The client of a local round can be between two requests, and no other node can answer it.
+  if (!CanAnswerWaitingClients(node) && !HasOpenLocalRound(node.council, node.council.Status()))
+    return;
   node.logger.info("answers the waiting clients for at most {} s; SIGINT stops immediately",
                    kMaxDrainTime.count());
   const auto start = std::chrono::steady_clock::now();
