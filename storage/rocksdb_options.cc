@@ -84,6 +84,8 @@ rocksdb::Options TunedRocksDbOptions(rocksdb::Env* environment,
   options.max_bytes_for_level_base = 64 * kMiB;
   options.level_compaction_dynamic_level_bytes = true;
   options.max_manifest_file_size = 4 * kMiB;
+  // After a crash, only a scan of the directory finds each obsolete file, and Purge waits for them.
+  options.delete_obsolete_files_period_micros = 0;
   options.stats_dump_period_sec = 0;
   options.stats_persist_period_sec = 0;
   options.skip_stats_update_on_db_open = true;

@@ -21,6 +21,7 @@
 #include "storage/rocksdb_format.h"
 #include "storage/rocksdb_open.h"
 #include "storage/rocksdb_options.h"
+#include "storage/rocksdb_purge.h"
 #include "storage/sync_record.h"
 #include "storage/wal_rollback.h"
 
@@ -86,6 +87,7 @@ class RocksDbStore final : public DiskStore {
   uint64_t ApproximateBytes() const override;
   absl::StatusOr<uint64_t> CopyTo(const std::string& directory, const WriteBatch& mark) override;
   absl::Status Compact() override;
+  absl::Status Purge(const std::stop_token& stop) override;
   absl::Status CheckFiles() override;
 
  private:
@@ -291,6 +293,12 @@ absl::Status RocksDbStore::Compact() {
   rocksdb::CompactRangeOptions options;
   options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
   return ToStatus((*database)->CompactRange(options, nullptr, nullptr), "compact", path_);
+}
+
+absl::Status RocksDbStore::Purge(const std::stop_token& stop) {
+  const auto database = Current();
+  if (!database.ok()) return database.status();
+  return PurgeDatabase(**database, path_, stop);
 }
 
 absl::Status RocksDbStore::CheckFiles() {

@@ -18,6 +18,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -58,6 +59,10 @@ class DiskStore : public Store {
                                           const WriteBatch& mark) = 0;
   // Frees the disk space of deleted data. Reads and writes continue.
   virtual absl::Status Compact() = 0;
+  // As Compact. After OK, no file in the directory has a value that was deleted before the call.
+  // Waits for earlier scans and copies, which keep old files. Also removes the files that a repair
+  // has set aside. CANCELLED after a request to stop.
+  virtual absl::Status Purge(const std::stop_token& stop) = 0;
   // Reads all files and compares their checksums. DATA_LOSS names the damaged file.
   virtual absl::Status CheckFiles() = 0;
 };

@@ -12,6 +12,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <future>
 
 #include "rocksdb/db.h"
 #include "storage/rocksdb_open.h"
@@ -69,6 +70,32 @@ class RocksDbStoreTest : public ::testing::Test {
   TempDirectory directory_;
   std::string path_ = directory_ / "some/new/db";
 };
+
+TEST_F(RocksDbStoreTest, APurgeWaitsForAScanThatKeepsAnOldTable) {
+  RocksDbOptions options;
+  options.path = path_;
+  const auto store = OpenRocksDbStore(options).value();
+  Put(*store, "secret", "value");
+  ASSERT_TRUE(store->Compact().ok());
+  fs::path table;
+  for (const auto& file : fs::directory_iterator(path_)) {
+    if (file.path().extension() == ".sst") table = file.path();
+  }
+
+  std::future<absl::Status> purge;
+  const auto delete_meanwhile = [&](std::string_view key, std::string_view) {
+    WriteBatch batch;
+    batch.Delete(std::string(key));
+    EXPECT_TRUE(store->WriteSynced(batch).ok());
+    purge = std::async(std::launch::async, [&] { return store->Purge({}); });
+    EXPECT_EQ(purge.wait_for(std::chrono::milliseconds(300)), std::future_status::timeout);
+    EXPECT_TRUE(fs::exists(table));
+    return false;
+  };
+  ASSERT_TRUE(store->Scan("secret", "t", false, delete_meanwhile).ok());
+  EXPECT_TRUE(purge.get().ok());
+  EXPECT_FALSE(fs::exists(table));
+}
 
 TEST_F(RocksDbStoreTest, KeepsEverythingOverARestart) {
   auto store = Open();
