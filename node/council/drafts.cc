@@ -1,12 +1,13 @@
 #include "node/council/drafts.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 namespace decentd {
 namespace {
 
-// A round stays expected if its question is rejected, or if this node does not answer in it.
+// A round stays expected if its question is rejected.
 constexpr size_t kMaxExpectedRounds = 256;
 
 Draft UnfinishedDraft(NodeIndex node, const AnswerSoFar& so_far) {
@@ -53,7 +54,7 @@ void DraftBoard::RequestWith(const void* owner, RequestDraft request) {
 }
 
 void DraftBoard::Expect(const RoundId& round, const Query& query) {
-  if (query.members.size() == 1 && !query.local) {
+  if (!query.local) {
     const std::lock_guard lock(requests_mutex_);
     for (const auto& [owner, request] : requests_) request(round, query);
   }
@@ -64,7 +65,7 @@ void DraftBoard::Expect(const RoundId& round, const Query& query) {
 
 TextSoFar DraftBoard::Writer(const RoundId& round, NodeIndex self) {
   const std::lock_guard lock(mutex_);
-  if (std::erase(expected_, round) == 0) return nullptr;
+  if (std::ranges::count(expected_, round) == 0) return nullptr;
   open_.try_emplace(round);
   return [board = shared_from_this(), round, self](const AnswerSoFar& so_far) {
     const std::lock_guard writing(board->mutex_);
@@ -76,7 +77,10 @@ TextSoFar DraftBoard::Writer(const RoundId& round, NodeIndex self) {
 void DraftBoard::OnEvent(const RoundId& round, const RoundEvent& event,
                          std::shared_ptr<const Answer> answer) {
   const std::lock_guard lock(mutex_);
-  if (event.last()) open_.erase(round);
+  if (event.last()) {
+    open_.erase(round);
+    std::erase(expected_, round);
+  }
   if (event.type != RoundEvent::Type::kAnswerReceived) return;
   const auto drafts = open_.find(round);
   const bool has_draft = drafts != open_.end() && drafts->second.contains(*event.node);

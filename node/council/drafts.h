@@ -33,7 +33,7 @@ class DraftBoard : public std::enable_shared_from_this<DraftBoard> {
  public:
   // A client will watch the round. Call it before the question is submitted.
   void Expect(const RoundId& round, const Query& query = {});
-  // Expect calls `request` for each round with one member. An empty function removes the owner's.
+  // Expect calls `request` for each round that is not local. An empty function removes the owner's.
   using RequestDraft = std::function<void(const RoundId& round, const Query& query)>;
   void RequestWith(const void* owner, RequestDraft request);
   // Receives the whole text that one node's model has written so far. Empty unless the round is

@@ -77,8 +77,9 @@ bool DraftRelay::Receive(NodeIndex peer, std::string_view notice) {
   if (!in.AtEnd() || text.size() > limits::kMaxPayloadBytes || thoughts.size() > kMaxThoughtBytes) {
     return false;
   }
-  const auto awaited = std::ranges::find(awaited_, round, &Awaited::round);
-  if (awaited == awaited_.end() || awaited->member != peer) return true;
+  std::deque<Awaited>& of_peer = awaited_[peer];
+  const auto awaited = std::ranges::find(of_peer, round, &Awaited::round);
+  if (awaited == of_peer.end()) return true;
   if (!text.Follows(awaited->text) || !thoughts.Follows(awaited->solo.thoughts)) return true;
   text.ApplyTo(awaited->text);
   thoughts.ApplyTo(awaited->solo.thoughts);
@@ -93,29 +94,39 @@ void DraftRelay::Show(Awaited& awaited) {
   const auto age = std::chrono::steady_clock::now() - awaited.since;
   if (!awaited.show || awaited.updates > kSpareDraftUpdates + age / kTimePerDraftUpdate) return;
   ++awaited.updates;
+  AnswerSoFar so_far{awaited.text};
   const SoloState& solo = awaited.solo;
-  awaited.show({awaited.text, SoloSoFar{solo.thoughts, solo.error, solo.continues_if_stopped}});
+  if (awaited.role == Role::kSolo) {
+    so_far.solo = SoloSoFar{solo.thoughts, solo.error, solo.continues_if_stopped};
+  }
+  awaited.show(so_far);
 }
 
-void DraftRelay::Request(const RoundId& round, NodeIndex member) {
+void DraftRelay::Request(const RoundId& round, NodeIndex member, Role role) {
+  if (!Shares(member, role)) return;
   {
     const std::lock_guard lock(mutex_);
-    if (std::ranges::count(awaited_, round, &Awaited::round) > 0) return;
-    awaited_.push_back({round, member, std::chrono::steady_clock::now()});
-    if (awaited_.size() > kMaxRelayedRounds) awaited_.pop_front();
+    std::deque<Awaited>& of_member = awaited_[member];
+    if (std::ranges::count(of_member, round, &Awaited::round) > 0) return;
+    of_member.push_back({round, role, std::chrono::steady_clock::now()});
+    if (of_member.size() > kMaxRelayedRounds) of_member.pop_front();
   }
   SendTo(member, DraftRequest(round), NoticeOrder::kBeforeEnvelopes);
 }
 
 void DraftRelay::OnEvent(const RoundId& round, const RoundEvent& event) {
   const std::lock_guard lock(mutex_);
-  const auto awaited = std::ranges::find(awaited_, round, &Awaited::round);
-  if (awaited == awaited_.end()) return;
-  if (event.last() || event.type == RoundEvent::Type::kAnswerReceived) {
-    awaited_.erase(awaited);
-  } else if (event.type == RoundEvent::Type::kAdmitted) {
-    awaited->show = board_->Writer(round, awaited->member);
-    if (awaited->has_update) Show(*awaited);
+  for (auto& [member, of_member] : awaited_) {
+    const auto awaited = std::ranges::find(of_member, round, &Awaited::round);
+    if (awaited == of_member.end()) continue;
+    const bool has_answered =
+        event.type == RoundEvent::Type::kAnswerReceived && event.node == member;
+    if (event.last() || has_answered) {
+      of_member.erase(awaited);
+    } else if (event.type == RoundEvent::Type::kAdmitted) {
+      awaited->show = board_->Writer(round, member);
+      if (awaited->has_update) Show(*awaited);
+    }
   }
 }
 
@@ -135,13 +146,13 @@ void DraftRelay::Update(NodeIndex peer, const AnswerSoFar& so_far, Watcher& watc
   thoughts.ApplyTo(watcher.thoughts);
 }
 
-TextSoFar DraftRelay::WithWatchers(const RoundId& round, TextSoFar own) {
+TextSoFar DraftRelay::WithWatchers(const RoundId& round, Role role, TextSoFar own) {
   const auto watchers = std::make_shared<std::map<NodeIndex, Watcher>>();
   const std::lock_guard lock(mutex_);
   for (auto& [peer, wanted] : wanted_) {
     const auto request = std::ranges::find(wanted, round, &Watcher::round);
     if (request == wanted.end()) continue;
-    watchers->emplace(peer, *request);
+    if (Shares(peer, role)) watchers->emplace(peer, *request);
     wanted.erase(request);
   }
   if (watchers->empty()) return own;

@@ -8,6 +8,7 @@
 #include "node/base/text/text.h"
 #include "node/config/model_name.h"
 #include "node/config/roster_file.h"
+#include "node/core/candidates.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
 #include "node/questions/asking/policies/solo.h"
@@ -73,6 +74,18 @@ Receivers::Options ReceiversOf(const SeatEnvironment& environment, const Roster&
           {changed.answer, changed.judge}};
 }
 
+NodeSet OwnPeersIn(const Roster& roster, const NodeConfig& config) {
+  NodeSet own;
+  for (const PublicKey& key : config.own_peers) {
+    if (const std::optional<NodeIndex> peer = roster.FindKey(key)) own.Add(*peer);
+  }
+  return own;
+}
+
+DraftRelay::Role RoleInDrafts(bool is_solo) {
+  return is_solo ? DraftRelay::Role::kSolo : DraftRelay::Role::kRival;
+}
+
 }  // namespace
 
 Driver::Log LogOf(const SeatEnvironment& environment) {
@@ -110,7 +123,7 @@ Seat::Seat(const SeatEnvironment& environment, const SeatRecord& record, NodeInd
       store_(environment.store, record.keyspace),
       verifier_(roster_, RememberingEd25519Scheme()),
       drafts_(environment.drafts),
-      relay_(std::make_shared<DraftRelay>(drafts_)),
+      relay_(std::make_shared<DraftRelay>(drafts_, OwnPeersIn(roster_, environment.config))),
       driver_(verifier_, store_, environment.models, environment.version, LogOf(environment)) {}
 
 Seat::~Seat() { Stop(); }
@@ -138,7 +151,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   });
   seat->driver_.ObserveWriting([&environment, &relay, self](const action::StartAnswer& call) {
     const TextSoFar own = environment.drafts->Writer(call.request.round, *self);
-    return call.request.solo ? relay.WithWatchers(call.request.round, own) : own;
+    return relay.WithWatchers(call.request.round, RoleInDrafts(call.request.solo), own);
   });
   seat->driver_.ObserveHalt(std::move(on_halt));
 
@@ -207,8 +220,11 @@ void Seat::StartRelay() {
     return links_->SendNotice(peer, std::move(notice), order);
   });
   drafts_->RequestWith(this, [this](const RoundId& round, const Query& query) {
-    const std::optional<NodeIndex> member = roster_.FindName(query.members.front());
-    if (member && member != self_) relay_->Request(round, *member);
+    const DraftRelay::Role role = RoleInDrafts(OnlyMember(roster_, query).has_value());
+    const Roster of_round = RosterOf(roster_, round, query);
+    of_round.panel(Phase::kAnswer).ForEach([&](NodeIndex worker) {
+      if (worker != self_) relay_->Request(round, worker, role);
+    });
   });
 }
 

@@ -155,7 +155,7 @@ class ThinkingCouncil(Home):
         return len(texts) - len(failed), sum(bill.usd for bill in bills)
 
     def stop(self, text, drafts=False):
-        """Cancels a question while all models think. With `drafts`, one of them streams."""
+        """Cancels a question while all models think. With `drafts`, they stream."""
         def requests():
             return len(self.models.bills) + len(self.models.unanswered)
 

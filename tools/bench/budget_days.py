@@ -8,10 +8,10 @@ council, and ends with its first failed question. The kinds of days:
   mixed    half of the questions are short; in the others, each model thinks for its own time
   short    answers of 200 to 1,200 words, without thoughts
   stops    as long, and three questions are cancelled, which the provider bills in full
-  streams  as stops, and one model streams its draft; a closed stream counts its whole limit
+  streams  as stops, and the models stream their drafts
 
 Exits with 1 if a bill exceeds the budget, if days without cancellations answer less than 0.88 of
-the questions, or if `usage` exceeds 1.2 times the bill on a day of the kind `stops`.
+the questions, or if `usage` exceeds 1.2 times the bill on a day with cancellations.
 DECENTD_BIN is the folder of the programs.
 """
 
@@ -89,9 +89,9 @@ def measure(kind: str, seeds: range) -> bool:
     )
     if bill > BUDGET:
         return False
-    if kind == "stops":
+    if kind in ("stops", "streams"):
         return counted <= MAX_COUNTED
-    return kind == "streams" or answered >= MIN_ANSWERED * bought
+    return answered >= MIN_ANSWERED * bought
 
 
 def main() -> int:

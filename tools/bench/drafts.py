@@ -68,7 +68,7 @@ def run_round(cluster: Any, models: Writers, watched: bool) -> dict[str, float]:
         for event in (one for one in events if one["type"] == "draft"):
             if event["node"] == 0:
                 first_words.append(time.perf_counter() - start)
-            else:
+            elif event["complete"]:
                 delays.append(time.perf_counter() - models.ended[event["node"]])
     if len(delays) != 2:
         raise ValueError(f"expected the drafts of two other members, found {len(delays)}")

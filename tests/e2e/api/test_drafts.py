@@ -49,7 +49,7 @@ class Drafts(SharedCluster):
     @classmethod
     def setUpClass(cls):
         cls.models = cls.enterClassContext(UnkindModel(exact=True))
-        cls.cluster = cls.enterClassContext(HttpCluster(cls.models))
+        cls.cluster = cls.enterClassContext(HttpCluster(cls.models, shared=True))
         cls.cluster.let_clients_ask()
         for node, backend in zip(cls.cluster.nodes, BACKENDS, strict=True):
             node.daemon_environment = {"MODEL_KEY": KEY}
@@ -211,6 +211,30 @@ class Drafts(SharedCluster):
             self.assertEqual(self.models.streamed, [0] * streams)
             self.assertEqual(last, self.answer_of_alice(watched=False))
             self.restart_alice()
+
+
+class OwnPeers(unittest.TestCase):
+    def all_drafts_grow(self, models, cluster):
+        for node, words in enumerate([2, 7, 2]):
+            models.pause_stream(node, words)
+        body = {"question": "Why?", "wait_for_all": True}
+        round_id = cluster.call("POST", "/v1/rounds?drafts=true", body)[2]["id"]
+        with DraftClient(cluster, round_id) as drafts:
+            drafts.until(lambda: sum("The answer" in one for one in drafts.texts.values()) == 3)
+            all_grow = not drafts.complete()
+            models.resume_streams()
+            self.assertEqual(list(drafts)[-1]["type"], "round.certified")
+        self.assertNotIn("plan", json.dumps([drafts.history, drafts.last]))
+        return all_grow
+
+    def test_all_drafts_grow_before_an_answer_is_whole(self):
+        with FakeModel() as models, HttpCluster(models, n=3, majority=True) as cluster:
+            cluster.start()
+            models.answer_with(1, "<think> A secret plan. </think> The answer of model 1.")
+            cluster.chat(wait_for_all=True)
+            self.assertEqual(models.streamed, [])
+            # A member does not wait for the request, which a relayed question can overtake.
+            self.assertTrue(any(self.all_drafts_grow(models, cluster) for _ in range(5)))
 
 
 if __name__ == "__main__":

@@ -220,8 +220,10 @@ void Attempts::Withdraw() {
 // Many providers finish and bill an abandoned request. Most stop a stream when its client leaves,
 // which saves money. But the bill then has unknown thoughts, so the whole reserved cost counts.
 bool Attempts::ContinuesIfCancelled() const {
+  // A watcher must not make the stop of a council dearer, so its drafts end like whole replies.
+  const bool is_rivals_draft = call_.on_text && !call_.solo;
   const bool closes_stream =
-      !last_.sent.Has(Trait::kUnstreamed) && last_.metered.may_close_stream();
+      !last_.sent.Has(Trait::kUnstreamed) && !is_rivals_draft && last_.metered.may_close_stream();
   return is_covered() && last_.metered.binds_dollars() && !closes_stream;
 }
 
