@@ -27,6 +27,7 @@ enum class Access : uint8_t {
   kAsk,       // keys that ask
   kRound,     // keys that may read the round that the argument names
   kCancel,    // both of the last two
+  kDelete,    // the scope `all`
   kOperator,  // only on the operator's socket
 };
 

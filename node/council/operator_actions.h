@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "node/council/compaction.h"
 #include "node/council/council.h"
+#include "node/council/deletion.h"
 #include "node/council/recovery_step.h"
 #include "node/council/roster_proposal.h"
 
@@ -48,6 +49,7 @@ struct OperatorActions {
   // The same from a backup or a former data directory.
   std::function<absl::StatusOr<RecoveryStep>(const std::string& folder, const std::string& cursor)>
       recover_from_folder{};
+  DeletionActions deletion{};
 };
 
 // The operator's socket in this data directory. INVALID_ARGUMENT if its path is too long for a

@@ -33,6 +33,9 @@ struct PeerInfo {
   // The peer's claims while it has another roster than the link. See PeerState.
   uint32_t reported_epoch = 0;
   bool reports_unknown_key = false;
+
+  // Such a peer switches to a roster without its new members, and cannot delete rounds.
+  bool RunsLastRelease() const { return version.starts_with("0.13."); }
 };
 
 // Called on the server's threads, several at once; must not block.

@@ -30,7 +30,7 @@ RosterStanding RosterStandingOf(const NodeStatus& status, const std::vector<Peer
                           .has_quorum = status.reachable + silent >= status.n - status.f};
   for (const PeerInfo& peer : peers) {
     if (peer.epoch != status.epoch) continue;
-    if (peer.version.starts_with("0.13.")) standing.early_switchers.push_back(peer.name);
+    if (peer.RunsLastRelease()) standing.early_switchers.push_back(peer.name);
     if (SharesAnotherRoster(peer, peers)) continue;
     const bool is_later = peer.reported_epoch > status.epoch;
     if (!is_later && !peer.reports_unknown_key) continue;

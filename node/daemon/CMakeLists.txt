@@ -6,6 +6,7 @@ decentd_library(daemon
     archive_exchange.cc
     backup_files.cc
     clock_offset.cc
+    conversation_links.cc
     daemon.cc
     draft_relay.cc
     fetched_proofs.cc
@@ -16,10 +17,14 @@ decentd_library(daemon
     lost_seats.cc
     members_record.cc
     operator_actions.cc
+    peer_deletions.cc
     reload.cc
     round_cache.cc
+    round_deleter.cc
+    round_lines.cc
     round_recovery.cc
     round_search.cc
+    round_selection.cc
     search_words.cc
     seat.cc
     seats.cc

@@ -77,8 +77,9 @@ std::string ArchiveExchange::Message::Encode() const {
   return Concat(kStart, head.bytes(), body);
 }
 
-std::jthread ArchiveExchange::Start(Send send) {
+std::jthread ArchiveExchange::Start(Send send, Handler of_deletions) {
   send_ = std::move(send);
+  of_deletions_ = std::move(of_deletions);
   std::jthread thread([this](const std::stop_token& stop) { Serve(stop); });
   stop_ = thread.get_stop_token();
   return thread;
@@ -92,7 +93,8 @@ bool ArchiveExchange::Receive(const PublicKey& member, std::string_view notice) 
   const bool is_request = message.type == Type::kList || message.type == Type::kPart;
   const bool is_reply = message.type == Type::kReply || message.type == Type::kError;
   const std::lock_guard lock(mutex_);
-  if (is_request && message.body.size() == kArchivePlaceBytes) {
+  if (message.type == Type::kDeletion ||
+      (is_request && message.body.size() == kArchivePlaceBytes)) {
     requests_[member] = std::move(message);
   } else if (is_reply) {
     const auto waiting = replies_.find({member, message.number});
@@ -120,10 +122,16 @@ void ArchiveExchange::Serve(const std::stop_token& stop) {
   }
 }
 
+absl::StatusOr<std::string> ArchiveExchange::BodyOfReply(const PublicKey& member,
+                                                         const Message& request) {
+  if (request.type == Type::kList) return PositionsFor(store_, member, request.body);
+  if (request.type == Type::kPart) return ReadPart(member, request.body);
+  if (!of_deletions_) return absl::UnimplementedError("this node deletes no rounds");
+  return of_deletions_(member, request.body);
+}
+
 ArchiveExchange::Message ArchiveExchange::ReplyTo(const PublicKey& member, const Message& request) {
-  absl::StatusOr<std::string> body = request.type == Type::kList
-                                         ? PositionsFor(store_, member, request.body)
-                                         : ReadPart(member, request.body);
+  absl::StatusOr<std::string> body = BodyOfReply(member, request);
   if (!body.ok()) return {Type::kError, request.number};
   return {Type::kReply, request.number, *std::move(body)};
 }
@@ -171,7 +179,7 @@ absl::StatusOr<std::string> ArchiveExchange::Call(const PublicKey& peer, Type ty
     return absl::UnavailableError("it is offline, or has no direct link");
   }
   if (!reply) return absl::DeadlineExceededError("it did not reply in time");
-  if (reply->type == Type::kError) return absl::DataLossError("it cannot read its database");
+  if (reply->type == Type::kError) return absl::DataLossError("it cannot use its database");
   return std::move(reply->body);
 }
 

@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -34,11 +35,15 @@ class ArchiveExchange {
   // Returns false if the member cannot receive the notice.
   using Send = std::function<bool(const PublicKey& member, const std::string& notice)>;
 
+  // Returns the reply to a request about a deletion (peer_deletions.h).
+  using Handler =
+      std::function<absl::StatusOr<std::string>(const PublicKey& member, std::string_view request)>;
+
   // The store of all seats outlives this object.
   explicit ArchiveExchange(Store& store);
 
   // Call it once, before List and Fetch. When the thread stops, their calls end with an error.
-  std::jthread Start(Send send);
+  std::jthread Start(Send send, Handler of_deletions = {});
   // Does not wait. Returns false for a malformed notice.
   bool Receive(const PublicKey& member, std::string_view notice);
 
@@ -48,9 +53,13 @@ class ArchiveExchange {
   // NOT_FOUND if the peer does not serve the round. `unwanted` ends the wait with an error.
   absl::StatusOr<std::string> Fetch(const PublicKey& peer, const RoundId& round, size_t max_bytes,
                                     const std::stop_token& unwanted = {});
+  // Waits for the reply of the peer's Handler.
+  absl::StatusOr<std::string> AskAboutDeletion(const PublicKey& peer, std::string request) {
+    return Call(peer, Type::kDeletion, std::move(request));
+  }
 
  private:
-  enum class Type : uint8_t { kList = 1, kPart = 2, kReply = 3, kError = 4 };
+  enum class Type : uint8_t { kList = 1, kPart = 2, kReply = 3, kError = 4, kDeletion = 5 };
   struct Message {
     Type type = Type::kError;
     uint64_t number = 0;  // a reply repeats that of its request
@@ -68,11 +77,13 @@ class ArchiveExchange {
   absl::StatusOr<std::string> Call(const PublicKey& peer, Type type, std::string body,
                                    const std::stop_token& unwanted = {});
   void Serve(const std::stop_token& stop);
+  absl::StatusOr<std::string> BodyOfReply(const PublicKey& member, const Message& request);
   Message ReplyTo(const PublicKey& member, const Message& request);
   absl::StatusOr<std::string> ReadPart(const PublicKey& member, std::string_view request);
 
   Store& store_;
   Send send_;
+  Handler of_deletions_;
   std::stop_token stop_;
   std::map<PublicKey, OpenProof> open_;  // by member; only the serving thread uses it
 

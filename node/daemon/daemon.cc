@@ -24,6 +24,7 @@
 #include "node/daemon/lost_seats.h"
 #include "node/daemon/members_record.h"
 #include "node/daemon/model_config.h"
+#include "node/daemon/peer_deletions.h"
 #include "node/daemon/round_search.h"
 #include "node/daemon/seats.h"
 #include "node/daemon/service_manager.h"
@@ -106,19 +107,18 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                                                   spending::Spending& spending,
                                                   Metrics& metrics,
                                                   const std::shared_ptr<DraftBoard>& drafts,
-                                                  Store& owners,
+                                                  std::shared_ptr<RoundOwners> owners,
+                                                  std::shared_ptr<const Signer> key,
                                                   const std::shared_ptr<WaitingClients>& waiting,
                                                   const std::shared_ptr<spdlog::logger>& logger) {
   absl::StatusOr<ApiKeys> api_keys = ReadApiKeys(config.http, ProcessEnvironment());
   if (!api_keys.ok()) return api_keys.status();
-  absl::StatusOr<std::shared_ptr<const Signer>> key = ApiSigner(config, *logger);
-  if (!key.ok()) return key.status();
   return HttpApi::Start(
       config.http, *std::move(api_keys),
       ApiNode{.council = seats,
               .check = [&seats](const Envelope& envelope) { return seats.Check(envelope); },
               .roster = [&seats] { return seats.present(); },
-              .key = *std::move(key),
+              .key = std::move(key),
               .budgets = budgets,
               .spending = spending,
               .peers = [&seats] { return seats.Peers(); },
@@ -146,7 +146,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                     return what.empty() ? keeper.Standing(seats.present()) : keeper.Serve(what, query);
                   },
               .drafts = drafts,
-              .owners = std::make_shared<RoundOwners>(owners, seats),
+              .owners = std::move(owners),
               .waiting = waiting,
               .prices_before_bills = OwnAndListPrices(spending),
               .members_at_upgrade = MembersAtUpgrade(store, seats, seats.present()),
@@ -291,7 +291,6 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   }
   RosterChanges changes({**identity, config.roster, *timed_store, notices, seats, *logger}, *roster);
   const std::jthread keeper_thread = keeper.Start(seats);
-  std::jthread archives_thread = archives.Start(std::bind_front(&Seats::SendArchiveNotice, &seats));
 
   metrics.Watch(spending);
   metrics.WatchProposals([&changes] { return changes.waiting_proposals(); });
@@ -304,14 +303,22 @@ absl::Status RunDaemon(const DaemonOptions& options) {
     return status;
   };
   metrics.Watch(status_with_recent, [&seats] { return seats.Peers(); });
-  Keyspace owners(**store, std::string(keys::kOwner));
+  Keyspace owners_store(**store, std::string(keys::kOwner));
+  const auto owners = std::make_shared<RoundOwners>(owners_store, seats);
+  const absl::StatusOr<std::shared_ptr<const Signer>> api_key = ApiSigner(config, *logger);
+  if (!api_key.ok()) return api_key.status();
+  RoundDeleter deleter(**store, seats, record, *logger);
+  PeerDeletions deletions({**store, seats, deleter, archives, *owners, **api_key});
+  std::jthread archives_thread = archives.Start(std::bind_front(&Seats::SendArchiveNotice, &seats),
+                                                std::bind_front(&PeerDeletions::Reply, &deletions));
   Reloader reloader(options.config_file, {config, options.settings}, logger);
   const auto waiting = std::make_shared<WaitingClients>();
-  const OperatorActions actions =
+  OperatorActions actions =
       MakeOperatorActions(environment, options.config_file, seats, changes, **store, reloader);
+  actions.deletion = deletions.Actions();
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
       StartApi(config, seats, actions, record, keeper, **store, budgets, spending, metrics,
-               environment.drafts, owners, waiting, logger);
+               environment.drafts, owners, *api_key, waiting, logger);
   if (!api.ok()) return api.status();
   const auto check_budgets = [&](const spending::Limits& limits) {
     if (const auto warning = UnknownMembersWarning(limits, seats.present())) logger->warn("{}", *warning);
@@ -347,7 +354,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   };
   ServeUntilStopped({seats, *waiting, reloader, maintain, *logger});
   reloader.SetApply(nullptr);
-  archives_thread.request_stop();  // the API waits for a running recovery
+  // The API waits for a running recovery or purge.
+  archives_thread.request_stop();
+  deleter.Stop();
   api->reset();
   seats.Stop();
   models->reset();

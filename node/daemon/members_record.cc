@@ -70,15 +70,30 @@ bool AddToRecent(const round_cache::Entry& entry, RecentRounds& recent) {
   return true;
 }
 
+WriteBatch RemovalOfOrphans(const round_cache::Page& page) {
+  WriteBatch writes;
+  for (const std::string& position : page.orphans) {
+    for (const std::string_view cache : keys::kCaches) writes.Delete(Concat(cache, position));
+  }
+  return writes;
+}
+
+absl::Status RemoveOrphansOfRoster(Store& store) {
+  for (std::string from;;) {
+    const auto page = round_cache::ReadPage(store, from, round_cache::kEnd, /*with_tallies=*/false);
+    if (!page.ok()) return page.status();
+    absl::Status status = store.WriteSynced(RemovalOfOrphans(*page));
+    if (!status.ok() || page->last) return status;
+    from = page->next;
+  }
+}
+
 absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, RecentRounds& recent,
                                   const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     auto page = round_cache::ReadPage(store, cursor);
     if (!page.ok()) return page.status();
-    WriteBatch writes;
-    for (const std::string& position : page->orphans) {
-      for (const std::string_view cache : keys::kCaches) writes.Delete(Concat(cache, position));
-    }
+    WriteBatch writes = RemovalOfOrphans(*page);
     for (round_cache::Entry& entry : page->rounds) {
       if (stop.stop_requested()) return absl::OkStatus();
       if (entry.indexed() && AddToRecent(entry, recent)) continue;
@@ -157,11 +172,25 @@ void Record::CatchUp() {
   changed_.notify_one();
 }
 
+absl::Status Record::RemoveOrphans() {
+  const auto keyspaces = seat_table::KeyspacesWithTwins(store_);
+  if (!keyspaces.ok()) return keyspaces.status();
+  const std::lock_guard lock(storing_);
+  absl::Status status;
+  for (const std::string& prefix : *keyspaces) {
+    Keyspace keyspace(store_, prefix);
+    status.Update(RemoveOrphansOfRoster(keyspace));
+  }
+  return status;
+}
+
 void Record::Run(const std::stop_token& stop) {
   Cursors cursors;
   auto checked_all = TallyClock::now();
   for (bool failing = false; !stop.stop_requested();) {
+    std::unique_lock storing(storing_);
     const absl::Status status = StoreTallies(store_, cursors, stop);
+    storing.unlock();
     if (!status.ok() && !failing) {
       warn_(Concat("cannot store the members' counts, will retry: ", status.message()));
     }

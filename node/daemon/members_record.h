@@ -48,12 +48,16 @@ class Record {
   absl::StatusOr<Table> Read(int64_t since_unix_ms);
   // For a reader that found many rounds without an entry.
   void CatchUp();
+  // The thread can have stored a round's words after the round's deletion. After this call, the
+  // store has none of a round that was deleted before it.
+  absl::Status RemoveOrphans();
 
  private:
   void Run(const std::stop_token& stop);
 
   Store& store_;
   const std::function<void(const std::string&)> warn_;
+  std::mutex storing_;  // held from the read of a proof to the write of its entry
   std::mutex mutex_;
   bool behind_ = false;  // guarded by mutex_
   RecentRounds recent_;  // guarded by mutex_

@@ -5,11 +5,14 @@
 
 #include "absl/strings/escaping.h"
 #include "node/base/text/text.h"
+#include "node/core/bytes.h"
 #include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/daemon/search_words.h"
+#include "node/proof/bill.h"
 #include "node/proof/checked_before_storing.h"
 #include "node/proof/members_tally.h"
+#include "node/questions/asking/conversation_digests.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 
@@ -19,12 +22,25 @@ namespace {
 constexpr size_t kRoundsPerPage = 1024;  // limits the memory, and the work that a crash loses
 constexpr size_t kTimeBytes = 8;
 
-std::string OriginOf(const Query& query) {
+std::string RunOf(const Query& query) {
   if (IsTableRow(query)) return "table-" + absl::BytesToHexString(RunOfTableRow(query));
   // The hook of each release presents its call in this way.
   const bool of_hook = query.judge_harm && query.candidates.size() == 1 &&
                        query.candidates.front().text.starts_with("[This answer calls:]");
   return of_hook ? "hook" : "";
+}
+
+Origin OriginOf(const CheckedBundle& proof) {
+  const auto messages = AskedMessages(proof.query);
+  const Bill bill = BillOf(proof);
+  return {.run = RunOf(proof.query),
+          .opening = OpeningOf(messages),
+          .turn = CountTurns(messages),
+          .follows = proof.query.parent ||
+                     std::ranges::count(messages, "assistant", &ChatMessage::role) > 0,
+          .has_result = proof.aggregate && (IsCheck(proof.query) || !KeepsFirstWinner(proof.reply)),
+          .micro_usd = bill.cost_micro_usd,
+          .cost_unknown = !bill.cost_known};
 }
 
 // The last turn and all answers. Earlier turns and instructions would repeat in each later round.
@@ -49,6 +65,31 @@ std::string SearchedText(const CheckedBundle& proof) {
 }
 
 }  // namespace
+
+std::string Origin::Encode() const {
+  ByteWriter out;
+  out.Raw(kVersion);
+  out.String(run);
+  out.Raw(opening.View());
+  out.U32(turn);
+  out.U8(follows ? 1 : 0);
+  out.U8(has_result ? 1 : 0);
+  out.U64(micro_usd);
+  out.U8(cost_unknown ? 1 : 0);
+  return out.bytes();
+}
+
+Origin Origin::Decode(std::string_view bytes) {
+  if (!bytes.starts_with(kVersion)) return {};
+  ByteReader in(bytes.substr(kVersion.size()));
+  return {std::string(in.String()),
+          in.ReadDigest(),
+          in.U32(),
+          in.U8() != 0,
+          in.U8() != 0,
+          in.U64(),
+          in.U8() != 0};
+}
 
 int64_t TimeAt(std::string_view position) {
   return static_cast<int64_t>(keys::FromBigEndian(position.substr(0, kTimeBytes)));
@@ -103,7 +144,7 @@ absl::StatusOr<bool> Derive(const Store& store, Entry& entry, std::chrono::nanos
   }
   const auto proof = VerifyBundleOrLocal(*bundle, nullptr, CheckedBeforeStoring());
   entry.tally = members::EncodeTally(proof.ok() ? members::TallyOf(*proof) : members::Tally{});
-  entry.origin = Concat(kVersion, proof.ok() ? OriginOf(proof->query) : "");
+  entry.origin = (proof.ok() ? OriginOf(*proof) : Origin{}).Encode();
   entry.words = proof.ok() ? SearchWords(SearchedText(*proof)) : "";
   if (patience != nullptr) *patience -= std::chrono::steady_clock::now() - start;
   return true;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,13 +15,27 @@
 namespace decentd::round_cache {
 
 // A node derives entries of another version again.
-inline constexpr std::string_view kVersion = "1";
+inline constexpr std::string_view kVersion = "2";
+
+// The facts by which lists fold rounds, and by which a deletion finds a conversation.
+struct Origin {
+  std::string run{};        // "hook", "table-RUN", or empty
+  Digest opening{};         // of OpeningOf; zeros for a damaged proof
+  uint32_t turn = 0;        // of CountTurns
+  bool follows = false;     // the query has an earlier reply, or is a second pass
+  bool has_result = false;  // a conversation can continue from it
+  uint64_t micro_usd = 0;   // as far as it is known
+  bool cost_unknown = false;
+
+  std::string Encode() const;  // begins with kVersion
+  static Origin Decode(std::string_view bytes);
+};
 
 // One write stores all values of a round. They are empty if the store has none.
 struct Entry {
   std::string position;  // a key of keys::kByTime without its prefix
   std::string tally{};
-  std::string origin{};  // kVersion, and then "hook", "table-RUN" or no text
+  std::string origin{};  // of Origin::Encode
   std::string words{};   // of SearchWords; ReadPage omits them
 
   bool indexed() const { return origin.starts_with(kVersion); }

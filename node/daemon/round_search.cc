@@ -5,10 +5,11 @@
 #include <set>
 #include <utility>
 
-#include "absl/time/time.h"
 #include "node/base/text/text.h"
 #include "node/daemon/round_cache.h"
+#include "node/daemon/round_lines.h"
 #include "node/daemon/search_words.h"
+#include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
 #include "storage/keyspace.h"
@@ -17,10 +18,9 @@ namespace decentd::round_cache {
 namespace {
 
 constexpr size_t kMinSearchedIdDigits = 8;  // shorter numbers would match ids by chance
-constexpr size_t kMaxStep = 1024;           // rounds; from this step on, each one is a whole day
+constexpr size_t kMaxStep = 1000;           // rounds
 
-// Goes back in growing steps, each within one local day. A run ends with its day, so a full page
-// needs no older round.
+// Goes back in growing steps, until no older round can change the page.
 struct Search {
   Council& council;
   Store& store;
@@ -28,31 +28,25 @@ struct Search {
   std::vector<std::string> keyspaces;
   std::chrono::nanoseconds patience;
   std::string wanted = SearchWords(filter.search);
-  absl::TimeZone zone = absl::LocalTimeZone();
-  std::string after{kEnd};
   FoundRounds found{};
 
-  using Runs = std::map<std::string, std::string, std::greater<>>;  // by position; empty: none
+  // A round that the client may read.
+  struct Seen {
+    Origin origin;
+    bool matches = false;
+  };
+  using Step = std::map<std::string, Seen, std::greater<>>;  // by position
 
-  absl::CivilDay DayAt(std::string_view position) const {
-    return absl::ToCivilDay(absl::FromUnixMillis(TimeAt(position)), zone);
-  }
-  std::string StartOf(absl::CivilDay day) const {
-    const int64_t midnight = absl::ToUnixMillis(absl::FromCivil(day, zone));
-    return keys::BigEndian(static_cast<uint64_t>(std::max(midnight, filter.since_unix_ms)));
-  }
+  bool MayRead(const RoundId& round) const { return !filter.only || filter.only->contains(round); }
 
-  bool Matches(const RoundId& round, const std::string& run, bool has_words) const {
-    return (!filter.only || filter.only->contains(round)) &&
-           (filter.run.empty() || filter.run == run) &&
+  bool Matches(const RoundId& round, int64_t unix_ms, bool has_words) const {
+    return unix_ms >= filter.since_unix_ms &&
            (filter.id_prefix.empty() || round.Hex().starts_with(filter.id_prefix)) &&
            (filter.search.empty() || has_words ||
             (wanted.size() >= kMinSearchedIdDigits && round.Hex().starts_with(wanted)));
   }
 
-  absl::Status AddMatches(const Store& roster, std::string from, const std::string& to,
-                          Runs& runs) {
-    const std::string day = absl::FormatCivilTime(DayAt(from));
+  absl::Status ReadStep(const Store& roster, std::string from, const std::string& to, Step& step) {
     for (;;) {
       absl::StatusOr<Page> page = ReadPage(roster, from, to, /*with_tallies=*/false);
       if (!page.ok()) return page.status();
@@ -75,62 +69,39 @@ struct Search {
           if (HasSearchWords(std::exchange(entry.words, {}), wanted)) hits.insert(entry.position);
         }
         found.complete &= entry.indexed() || !filter.NeedsIndex();
-        std::string run = entry.indexed() ? entry.origin.substr(kVersion.size()) : "";
-        if (!run.empty()) Append(run, "-", day);
-        if (Matches(RoundAt(entry.position), run, hits.contains(entry.position))) {
-          runs[entry.position] = filter.fold ? run : "";
-        }
+        const RoundId round = RoundAt(entry.position);
+        if (!MayRead(round)) continue;
+        const bool matches = Matches(round, TimeAt(entry.position), hits.contains(entry.position));
+        step.emplace(std::move(entry.position), Seen{Origin::Decode(entry.origin), matches});
       }
       if (page->last) return absl::OkStatus();
       from = page->next;
     }
   }
 
-  absl::Status AddMatches(const std::string& from, const std::string& to, Runs& runs) {
-    absl::Status status;
-    for (const std::string& prefix : keyspaces) {
-      status.Update(AddMatches(Keyspace(store, prefix), from, to, runs));
+  absl::Status AddLine(RoundLines::Line line) {
+    const absl::StatusOr<RoundSummary> round = council.GetRound(RoundAt(line.position));
+    if (absl::IsNotFound(round.status())) return absl::OkStatus();  // discarded meanwhile
+    if (!round.ok()) return round.status();
+    std::erase_if(found.rounds, [&](const RoundSummary& open) { return open.id == round->id; });
+    if (found.rounds.size() >= filter.limit) return absl::OkStatus();
+    found.rounds.push_back(*round);
+    if (line.run.kind == kConversationKind) {
+      line.run.question = council.GetRound(line.first).value_or(*round).question;
     }
-    return status;
-  }
-
-  // Lists the rounds in [from, to). If one belongs to a run, moves `from` to the start of its day.
-  absl::Status AddStep(std::string& from, const std::string& to) {
-    Runs runs;
-    absl::Status status = AddMatches(from, to, runs);
-    if (std::ranges::any_of(runs, [](const auto& one) { return !one.second.empty(); })) {
-      // A run counts the rounds of its whole day, and an earlier page can have listed it.
-      const std::string start = std::min(from, StartOf(DayAt(from)));
-      status.Update(AddMatches(start, from, runs));
-      status.Update(AddMatches(to, std::max(to, StartOf(DayAt(from) + 1)), runs));
-      from = start;
-    }
-    if (!status.ok()) return status;
-    std::map<std::string, uint64_t> unlisted;
-    for (const auto& [position, run] : runs) ++unlisted[run];
-    for (const auto& [position, run] : runs) {
-      const uint64_t rounds = run.empty() ? 1 : std::exchange(unlisted[run], 0);
-      if (rounds == 0 || position >= to || found.rounds.size() >= filter.limit) continue;
-      const absl::StatusOr<RoundSummary> round = council.GetRound(RoundAt(position));
-      if (absl::IsNotFound(round.status())) continue;  // discarded meanwhile
-      if (!round.ok()) return round.status();
-      std::erase_if(found.rounds, [&](const RoundSummary& open) { return open.id == round->id; });
-      found.rounds.push_back(*round);
-      if (!run.empty()) found.runs[round->id] = {run, run.substr(0, run.find('-')), rounds};
-    }
+    if (!line.run.id.empty()) found.runs[round->id] = std::move(line.run);
     return absl::OkStatus();
   }
 
-  // The latest position from which one keyspace has `count` rounds in [from, to). Empty if each has
+  // The latest position from which one keyspace has `count` rounds before `to`. Empty if each has
   // fewer.
-  absl::StatusOr<std::string> PositionBefore(const std::string& from, const std::string& to,
-                                             size_t count) const {
+  absl::StatusOr<std::string> PositionBefore(const std::string& to, size_t count) const {
     std::string newest;
     for (const std::string& prefix : keyspaces) {
       const std::string list = Concat(prefix, keys::kByTime);
       size_t seen = 0;
       const absl::Status status =
-          store.Scan(list + from, list + to, true, [&](std::string_view key, auto) {
+          store.Scan(list, list + to, true, [&](std::string_view key, auto) {
             if (++seen == count) newest = std::max(newest, std::string(key.substr(list.size())));
             return seen < count;
           });
@@ -139,22 +110,26 @@ struct Search {
     return newest;
   }
 
-  absl::Status AddFinished() {
-    const std::string since = keys::BigEndian(static_cast<uint64_t>(filter.since_unix_ms));
-    std::string to = after;
-    for (size_t step = filter.limit; found.rounds.size() < filter.limit;
-         step = std::min(4 * step, kMaxStep)) {
-      const absl::StatusOr<std::string> newest = PositionBefore(since, to, 1);
-      if (!newest.ok() || newest->empty()) return newest.status();
-      const std::string midnight = std::min(*newest, StartOf(DayAt(*newest)));
-      const absl::StatusOr<std::string> last =
-          step < kMaxStep ? PositionBefore(midnight, to, step) : midnight;
-      if (!last.ok()) return last.status();
-      std::string from = std::max(midnight, *last);
-      if (absl::Status status = AddStep(from, to); !status.ok()) return status;
-      to = std::move(from);
+  // A line can have rounds on both sides of `after`, so such a list begins at the newest round.
+  absl::Status AddFinished(const std::string& after) {
+    RoundLines lines(filter, after);
+    std::string to = filter.fold || !filter.run.empty() ? std::string(kEnd) : after;
+    for (size_t count = filter.limit; !lines.IsPageComplete();
+         count = std::min(4 * count, kMaxStep)) {
+      const absl::StatusOr<std::string> from = PositionBefore(to, count);
+      absl::Status status = from.status();
+      Step step;
+      for (const std::string& prefix : keyspaces) {
+        if (status.ok()) status = ReadStep(Keyspace(store, prefix), *from, to, step);
+      }
+      if (!status.ok()) return status;
+      for (const auto& [position, seen] : step) lines.Add(position, seen.origin, seen.matches);
+      to = *from;
+      lines.Reach(to);
     }
-    return absl::OkStatus();
+    absl::Status status;
+    for (RoundLines::Line& line : lines.Page()) status.Update(AddLine(std::move(line)));
+    return status;
   }
 
   absl::Status AddAll() {
@@ -164,11 +139,13 @@ struct Search {
     for (const RoundSummary& round : *latest) {
       if (round.finished_unix_ms != 0 || found.rounds.size() >= filter.limit) break;
       if (round.local && filter.without_local) continue;
-      if (round.started_unix_ms >= filter.since_unix_ms &&
-          Matches(round.id, "", HasSearchWords(SearchWords(round.question), wanted))) {
+      const bool has_words = HasSearchWords(SearchWords(round.question), wanted);
+      if (filter.run.empty() && MayRead(round.id) &&
+          Matches(round.id, round.started_unix_ms, has_words)) {
         found.rounds.push_back(round);
       }
     }
+    std::string after(kEnd);
     if (filter.after) {
       const absl::StatusOr<RoundSummary> last = council.GetRound(*filter.after);
       if (!last.ok()) return last.status();
@@ -176,7 +153,7 @@ struct Search {
         after = keys::ByTime(last->finished_unix_ms, last->id, "");
       }
     }
-    return AddFinished();
+    return AddFinished(after);
   }
 };
 
@@ -185,6 +162,16 @@ struct Search {
 
 namespace decentd {
 namespace {
+
+// The round that began last, or after its deletion the newest finished one.
+absl::StatusOr<std::string> LastRoundIn(const Store& shelf) {
+  absl::StatusOr<std::string> last = shelf.Get(keys::kLastRound);
+  const RoundId round{Digest::FromHex(last.value_or("")).value_or(Digest{})};
+  if (!archive::IsDeleted(shelf, round)) return last;
+  const auto newest = archive::ReadSummaries(shelf, 1, std::nullopt);
+  if (!newest.ok() || newest->empty()) return absl::NotFoundError("no round is left");
+  return Digest::FromBytes(newest->front().round_id()).value_or(Digest{}).Hex();
+}
 
 // Times cannot identify the last round, because the clock can have been ahead. They only decide
 // between a seat and its twin.
@@ -196,8 +183,8 @@ std::optional<std::string> LastRoundOf(Council& council, Store& store, bool with
   std::optional<std::string> last;
   for (const std::string& seat :
        seat_table::Keyspaces(store).value_or(std::vector<std::string>())) {
-    const auto of_seat = Keyspace(store, seat).Get(keys::kLastRound);
-    const auto of_twin = Keyspace(store, seat_table::TwinKeyspaceOf(seat)).Get(keys::kLastRound);
+    const auto of_seat = LastRoundIn(Keyspace(store, seat));
+    const auto of_twin = LastRoundIn(Keyspace(store, seat_table::TwinKeyspaceOf(seat)));
     if (of_seat.ok()) last = *of_seat;
     if (without_local) continue;
     if (of_twin.ok() && (!of_seat.ok() || start_of(*of_twin) > start_of(*of_seat))) last = *of_twin;

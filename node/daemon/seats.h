@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "absl/status/statusor.h"
 #include "node/questions/asking/own_nodes.h"
 #include "node/council/council.h"
+#include "node/council/deletion.h"
 #include "node/council/peer_info.h"
 #include "node/api/ask/query_check.h"
 #include "node/daemon/seat.h"
@@ -52,6 +54,10 @@ class Seats final : public Council, public Seating {
   // retired one. REQUIRES: the caller trusts the roster, and the proofs are either all of its
   // council, or all local rounds of SelfIn.
   absl::Status Import(const Roster& roster, std::vector<CheckedBundle> proofs);
+  // Writes the tombstones, and waits for the disk. Skips the rounds of an unknown roster.
+  absl::Status Delete(const std::vector<RoundToDelete>& rounds);
+  // Whether this node has the round open, and other operators rely on its votes.
+  bool MustEndFirst(const RoundToDelete& round) const;
   // As ArchiveExchange::Send. A removed member receives none, also while its roster is closing.
   bool SendArchiveNotice(const PublicKey& member, const std::string& notice) const;
 
@@ -148,6 +154,7 @@ class Seats final : public Council, public Seating {
   void AdvanceFile(const Roster& old, const Roster& next) const;
   absl::Status ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle> proofs,
                           std::unique_lock<std::mutex> changing);
+  absl::Status DeleteFrom(Shelf& shelf, const std::map<RoundId, int64_t>& expiries);
   void EndIdleTwin(const AdoptedPtr& retired);
   Now TimeFor(const Shelf& shelf) const;  // REQUIRES: changing_ is held
   void RetainKept(Shelf& kept, Now now);

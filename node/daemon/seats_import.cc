@@ -1,5 +1,5 @@
 // The part of Seats that changes the stored rounds for an operator: their recovery
-// (round_recovery.h), and an immediate retention.
+// (round_recovery.h), their deletion, and an immediate retention.
 #include <algorithm>
 #include <chrono>
 #include <future>
@@ -18,11 +18,13 @@ namespace {
 constexpr std::chrono::seconds kImportStoredWithin{30};
 constexpr std::chrono::seconds kClocksReportedWithin{5};
 
-absl::Status ImportThrough(Driver& driver, std::vector<CheckedBundle> proofs) {
+using Stored = std::function<void(const absl::Status&)>;
+
+// `change` passes its argument to a driver.
+absl::Status AwaitStored(const std::function<void(const Stored&)>& change) {
   const auto stored = std::make_shared<std::promise<absl::Status>>();
   std::future<absl::Status> result = stored->get_future();
-  driver.Import(std::move(proofs),
-                [stored](const absl::Status& status) { stored->set_value(status); });
+  change([stored](const absl::Status& status) { stored->set_value(status); });
   if (result.wait_for(kImportStoredWithin) == std::future_status::ready) return result.get();
   return absl::UnavailableError("the node has not written to its database in time; check its disk");
 }
@@ -67,7 +69,7 @@ absl::Status Seats::ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle>
                                std::unique_lock<std::mutex> changing) {
   if (!shelf->kept) {
     changing.unlock();
-    return ImportThrough(*shelf->driver, std::move(proofs));
+    return AwaitStored([&](const Stored& done) { shelf->driver->Import(std::move(proofs), done); });
   }
 
   absl::StatusOr<Archive> archive = Archive::Open(shelf->store);
@@ -86,6 +88,44 @@ absl::Status Seats::ImportInto(const ShelfPtr& shelf, std::vector<CheckedBundle>
   archive->Retain(RetentionOf(environment_.config, shelf->roster), now.ForDeletions(), &writes);
   absl::Status status = shelf->store.WriteSynced(writes);
   if (status.ok()) shelf->kept_rounds = archive->size();
+  return status;
+}
+
+bool Seats::MustEndFirst(const RoundToDelete& round) const {
+  return !round.local && std::ranges::any_of(served(), [&](const AdoptedPtr& one) {
+    const absl::StatusOr<RoundSummary> summary = one->seat->council().GetRound(round.round);
+    return summary.ok() && summary->state != RoundSummary::State::kUndecided &&
+           summary->finished_unix_ms == 0 && own_nodes().IsShared(one->record.roster);
+  });
+}
+
+absl::Status Seats::Delete(const std::vector<RoundToDelete>& rounds) {
+  const std::lock_guard changing(changing_);
+  for (const ShelfPtr& shelf : shelves()) {
+    std::map<RoundId, int64_t> expiries;
+    for (const RoundToDelete& one : rounds) {
+      if (one.cluster_id == shelf->roster.cluster_id() &&
+          one.local == shelf->roster.only_voter().has_value()) {
+        expiries[one.round] = one.expiry_unix_ms;
+      }
+    }
+    if (expiries.empty()) continue;
+    if (absl::Status status = DeleteFrom(*shelf, expiries); !status.ok()) return status;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Seats::DeleteFrom(Shelf& shelf, const std::map<RoundId, int64_t>& expiries) {
+  if (!shelf.kept) {
+    return AwaitStored([&](const Stored& done) { shelf.driver->Delete(expiries, done); });
+  }
+  absl::StatusOr<Archive> archive = Archive::Open(shelf.store);
+  if (!archive.ok()) return archive.status();
+  WriteBatch writes;
+  for (const auto& [round, expiry_unix_ms] : expiries)
+    archive->Delete(round, expiry_unix_ms, &writes);
+  absl::Status status = shelf.store.WriteSynced(writes);
+  if (status.ok()) shelf.kept_rounds = archive->size();
   return status;
 }
 

@@ -75,6 +75,11 @@ void Board::Publish(const RoundId& round, const RoundEvent& event) {
   for (const auto& watcher : watchers) watcher->Notify(event);
 }
 
+void Board::Forget(const RoundId& round) {
+  const std::lock_guard lock(mutex_);
+  entries_.erase(round);
+}
+
 absl::StatusOr<std::unique_ptr<Subscription>> Board::Watch(
     const RoundId& round, uint64_t after_seq, std::function<void(const RoundEvent&)> on_event) {
   auto watcher = std::make_shared<Watcher>();

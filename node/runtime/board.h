@@ -23,6 +23,8 @@ class Board {
 
   // REQUIRES: the event is durable. An event with a known seq is ignored.
   void Publish(const RoundId& round, const RoundEvent& event);
+  // REQUIRES: the round is over. Later watchers get what the store has.
+  void Forget(const RoundId& round);
   // As Council::Watch.
   absl::StatusOr<std::unique_ptr<Subscription>> Watch(
       const RoundId& round, uint64_t after_seq, std::function<void(const RoundEvent&)> on_event);

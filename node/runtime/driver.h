@@ -70,6 +70,9 @@ class Driver final : public LinkReceiver, public Council {
   void Switch(const NodeSet& removed) { Push(std::nullopt, {input::Switched{removed}}, 0); }
   // Stores the rounds of this roster that the node lacks. Calls `done` when they are durable.
   void Import(std::vector<CheckedBundle> proofs, const std::function<void(const absl::Status&)>& done);
+  // As input::Delete. Calls `done` when the tombstones are durable.
+  void Delete(const std::map<RoundId, int64_t>& expiries,
+              const std::function<void(const absl::Status&)>& done);
 
   // LinkReceiver
   void OnLinkUp(NodeIndex peer) override;

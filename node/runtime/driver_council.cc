@@ -41,6 +41,17 @@ void Driver::Import(std::vector<CheckedBundle> proofs,
   if (ticket != 0) Push(std::nullopt, {input::Import{shared, ticket}}, 0);
 }
 
+void Driver::Delete(const std::map<RoundId, int64_t>& expiries,
+                    const std::function<void(const absl::Status&)>& done) {
+  const uint64_t ticket = TicketFor([this, expiries, done](const auto& result) {
+    for (const auto& [round, expiry] : expiries) {
+      if (result.ok()) board_.Forget(round);
+    }
+    done(result.status());
+  });
+  if (ticket != 0) Push(std::nullopt, {input::Delete{expiries, ticket}}, 0);
+}
+
 void Driver::Cancel(const Digest& /*cluster_id*/, const RoundId& round, const std::string& signature,
                     const std::function<void(absl::StatusOr<RoundId>)>& done) {
   const uint64_t ticket = TicketFor(done);

@@ -201,6 +201,8 @@ absl::StatusOr<std::string> Historian::Serve(std::string_view what, std::string_
   if (what == "checkpoint" || what == "checkpoints") {
     body = what == "checkpoint" ? history::Note::Sign(head, *self_).Text() : KnownNotes().Text();
     body->pop_back();  // other programs reject an empty line after a note
+  } else if (what == "deleted") {
+    body = DeletedRounds(*store_);
   } else if (what == "retention") {
     body = retention_.Encode();
   } else {

@@ -222,6 +222,8 @@ class Replica {
   void CloseCertified(const RoundId& id);
   void TakeOver(const input::Record& record);
   void On(input::Import& in);
+  void On(input::Delete& in);
+  void ForgetUnjoined(const RoundId& id);
   LocalFacts StoreMissed(const CheckedBundle& proof);  // REQUIRES: the round is not open
   // `was_away`: the round can have ended long before its proof arrived.
   void CloseWithProof(OpenRounds::iterator it, const CheckedBundle& proof, bool was_away);

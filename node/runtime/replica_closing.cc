@@ -1,4 +1,4 @@
-// The end of an open round at a replica: certified here, taken over from a peer, or given up.
+// The end of an open round at a replica: certified, taken over from a peer, given up or deleted.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -104,12 +104,33 @@ void Replica::On(input::Import& in) {
   out_.Then(action::Submitted{in.ticket, RoundId{}});
 }
 
-LocalFacts Replica::StoreMissed(const CheckedBundle& proof) {
-  const RoundId& id = proof.round;
-  ++awaited_ended_;  // the node catches up, and a record names no sponsor
+void Replica::On(input::Delete& in) {
+  for (const auto& [id, expiry_unix_ms] : in.expiries) {
+    if (const auto waiting = std::ranges::find(deferred_, id, &Deferred::id);
+        waiting != deferred_.end()) {
+      Reject(*waiting, absl::InvalidArgumentError("the question was deleted before its round"));
+      deferred_.erase(waiting);
+    }
+    if (const auto open = rounds_.find(id); open != rounds_.end()) {
+      AddEvent(open->second, {.type = Notice::Type::kGivenUp, .detail = "the round was deleted"});
+      Remove(open);
+    }
+    ForgetUnjoined(id);
+    archive_.Delete(id, expiry_unix_ms, &out_.writes());
+  }
+  out_.Then(action::Submitted{in.ticket, RoundId{}});
+}
+
+void Replica::ForgetUnjoined(const RoundId& id) {
   admission_.Forget(id);
   EndQueryFetch(id);
   if (record_fetch_.Forget(id)) out_.Then(action::DropRecord{id});
+}
+
+LocalFacts Replica::StoreMissed(const CheckedBundle& proof) {
+  const RoundId& id = proof.round;
+  ++awaited_ended_;  // the node catches up, and a record names no sponsor
+  ForgetUnjoined(id);
   LocalFacts local = StoreMissedRound(proof, now_.unix_ms, archive_, out_.writes());
   const auto began_later = [&](const auto& entry) {
     return entry.second.started_unix_ms > local.started_unix_ms;

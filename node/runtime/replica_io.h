@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -116,12 +117,18 @@ struct Import {
   std::shared_ptr<const std::vector<CheckedBundle>> proofs;
   uint64_t ticket;  // returned in action::Submitted
 };
+// Ends and discards these rounds, also if they are open or unknown here.
+struct Delete {
+  std::map<RoundId, int64_t> expiries;  // of their queries
+  uint64_t ticket;                      // returned in action::Submitted
+};
 }  // namespace input
 using Input = std::variant<input::Message, input::Certificate, input::Have, input::Want,
                            input::PeerLinks, input::Record, input::RecordPart, input::LinkUp,
                            input::LinkDown, input::Fault, input::ModelFinished, input::Submit, input::Halt,
                            input::GiveUp, input::QueryOffered, input::Receiving, input::PeerHealth,
-                           input::Cancel, input::PeerCancellation, input::Switched, input::Import>;
+                           input::Cancel, input::PeerCancellation, input::Switched, input::Import,
+                           input::Delete>;
 
 namespace action {
 using FramePtr = std::shared_ptr<const peer::v1::Frame>;

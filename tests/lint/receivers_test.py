@@ -55,6 +55,7 @@ CONFINED = {
         "node/api/ask/proofs.cc",
         "node/daemon/folder_recovery.cc",
         "node/daemon/round_cache.cc",
+        "node/daemon/round_selection.cc",
         "node/runtime/database/database_check.cc",
         # Their reports say that the round is local.
         "node/questions/asking/proof_file.cc",

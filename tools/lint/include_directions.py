@@ -71,6 +71,7 @@ MAY_INCLUDE = {
     "node/daemon/metrics/": (*REPORT, "storage/", "node/llm/models.h", "node/spending/"),
     "node/runtime/": ("node/core/", "node/codec/", "node/proof/", "crypto/", "storage/", "decentd/",
                       "node/transport/links.h", "node/llm/models.h", "node/council/council.h",
+                      "node/council/deletion.h",
                       "node/council/error_codes.h", "node/questions/asking/days.h",
                       "node/questions/asking/policies/solo.h", "node/base/log/log.h",
                       "node/base/text/", "node/proof/history/", "node/base/http/query.h",

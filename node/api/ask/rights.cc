@@ -25,6 +25,7 @@ bool ScopeIncludes(KeyScope scope, Access route) {
     case Access::kAsk:
     case Access::kCancel:
       return scope == KeyScope::kAsk;
+    case Access::kDelete:
     case Access::kOperator:
       break;
   }
@@ -68,10 +69,11 @@ std::optional<ApiError> WhyForbidden(const ClientLimits& key, Access route) {
                     .code = "invalid_api_key"};
   }
   if (ScopeIncludes(key.scope, route)) return std::nullopt;
-  const char* needed = ScopeIncludes(KeyScope::kRead, route) ? "read" : "ask";
+  const char* needed = ScopeIncludes(KeyScope::kAsk, route) ? "'ask' or " : "";
+  if (ScopeIncludes(KeyScope::kRead, route)) needed = "'read' or ";
   return ApiError{.status = 403,
                   .message = Concat("this API key has the scope '", KeyScopeName(key.scope),
-                                    "', but the request needs '", needed, "' or 'all'"),
+                                    "', but the request needs ", needed, "'all'"),
                   .code = "insufficient_scope"};
 }
 

@@ -55,6 +55,11 @@ absl::Status RoundOwners::DeleteObsoleteAfter(const RoundId& round, int64_t now_
   return status;
 }
 
+PublicKey RoundOwners::OwnerOf(const RoundId& round) const {
+  const std::string entry = store_.Get(round.digest.View()).value_or("");
+  return PublicKey::FromBytes(entry.substr(0, PublicKey::kSize)).value_or(PublicKey{});
+}
+
 bool RoundOwners::Owns(const PublicKey& client, const RoundId& round) const {
   return store_.Get(round.digest.View()).value_or("").starts_with(client.View());
 }

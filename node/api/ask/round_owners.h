@@ -24,6 +24,7 @@ class RoundOwners {
   absl::Status Claim(const PublicKey& client, const RoundId& round, int64_t expiry_unix_ms,
                      int64_t now_unix_ms);
 
+  PublicKey OwnerOf(const RoundId& round) const;  // zeros without an owner
   bool Owns(const PublicKey& client, const RoundId& round) const;
   // Can contain rounds that the node has rejected or deleted.
   absl::StatusOr<std::set<RoundId>> RoundsOf(const PublicKey& client) const;

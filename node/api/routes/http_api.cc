@@ -14,6 +14,7 @@
 #include "node/api/ask/cancelling.h"
 #include "node/api/ask/rights.h"
 #include "node/api/routes/callers.h"
+#include "node/api/routes/deletion_routes.h"
 #include "node/api/routes/document_reply.h"
 #include "node/api/routes/formats.h"
 #include "node/api/error_reply.h"
@@ -147,6 +148,7 @@ struct HttpApi::Impl {
     workers.Stop();  // before the objects that tasks use
     access.pdfs->Stop();
     operator_worker.Stop();
+    deletions.Stop();
     recoveries.Stop();
     long_reads.Stop();
   }
@@ -260,6 +262,7 @@ struct HttpApi::Impl {
         HistoryRoute("checkpoint", "text/plain; charset=utf-8"),
         HistoryRoute("checkpoints", "text/plain; charset=utf-8"),
         HistoryRoute("consistency", "application/octet-stream"),
+        HistoryRoute("deleted", "application/octet-stream"),
         HistoryRoute("inclusion", "application/octet-stream"),
         HistoryRoute("leaves", "application/octet-stream"),
         HistoryRoute("retention", "application/octet-stream"),
@@ -281,6 +284,8 @@ struct HttpApi::Impl {
     };
     std::ranges::move(FormatRoutes(access), std::back_inserter(routes));
     std::ranges::move(OperatorRoutes(node.actions, operator_worker, recoveries),
+                      std::back_inserter(routes));
+    std::ranges::move(DeletionRoutes(access, node.actions.deletion, deletions, operator_worker),
                       std::back_inserter(routes));
     routes.push_back(OpenRoundsOfKeyRoute(access));
     return routes;
@@ -311,9 +316,10 @@ struct HttpApi::Impl {
       error.retry_after = kRestartSeconds;
       return ErrorFor(request, error);
     }
-    // A cancellation needs no body, and a foreign web page cannot know a round's id.
-    if (route->method != "GET" && route->access != Access::kCancel && !request.from_operator &&
-        !HasKnownType(request.content_type)) {
+    // A cancellation and a deletion need no body, and a foreign web page cannot know a round's id.
+    const bool has_body =
+        route->method != "GET" && route->method != "DELETE" && route->access != Access::kCancel;
+    if (has_body && !request.from_operator && !HasKnownType(request.content_type)) {
       return ErrorFor(request,
                       {.status = 415,
                        .message = "expected Content-Type: application/json",
@@ -331,7 +337,7 @@ struct HttpApi::Impl {
         {"Access-Control-Expose-Headers",
          "Location, Retry-After, x-should-retry, Decent-Warning, Decent-Confidence"}};
     if (request.method == "OPTIONS") {
-      headers.emplace_back("Access-Control-Allow-Methods", "GET, POST");
+      headers.emplace_back("Access-Control-Allow-Methods", "GET, POST, DELETE");
       headers.emplace_back("Access-Control-Allow-Headers", "*, Authorization");
       headers.emplace_back("Access-Control-Max-Age", "600");
     }
@@ -417,6 +423,7 @@ struct HttpApi::Impl {
   Workers workers;
   Workers operator_worker{1};  // a backup must not delay other requests
   Workers long_reads{1};       // nor must a sum over all rounds, a search, or an audit
+  Workers deletions{1};        // nor must the wait for a peer
   Workers recoveries{1, limits::kMaxNodes};  // a thread for each peer
   const std::shared_ptr<Proofs> proofs = std::make_shared<Proofs>(node.council, workers);
   const ApiAccess access;

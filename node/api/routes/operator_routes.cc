@@ -14,8 +14,6 @@
 namespace decentd {
 namespace {
 
-using Action = std::function<absl::StatusOr<Json>(const Json& body)>;
-
 HttpReply Reply(const absl::StatusOr<Json>& result) {
   if (result.ok()) return {.body = Dump(*result) + "\n"};
   ApiError error = FromStatus(result.status());
@@ -30,7 +28,7 @@ HttpReply Reply(const absl::StatusOr<Json>& result) {
   return ErrorReply(error);
 }
 
-HttpReply Perform(const Action& action, const std::string& text) {
+HttpReply Perform(const OperatorAction& action, const std::string& text) {
   const Json body = text.empty() ? Json::object() : ParseJson<Json>(text);
   if (!body.is_object()) return ErrorReply({.message = "the body must be a JSON object"});
   try {
@@ -84,7 +82,9 @@ absl::StatusOr<Json> RecoveryStepJson(const OperatorActions& actions, const Json
               {"cursor", step->cursor}};
 }
 
-Route OperatorRoute(Workers& worker, const char* method, const char* pattern, Action action) {
+}  // namespace
+
+Route OperatorRoute(Workers& worker, const char* method, const char* pattern, OperatorAction action) {
   const auto run = [&worker, action = std::move(action)](const Call& call) {
     const bool queued = worker.Run([exchange = call.exchange, action] {
       exchange->Reply(Perform(action, exchange->request().body));
@@ -93,8 +93,6 @@ Route OperatorRoute(Workers& worker, const char* method, const char* pattern, Ac
   };
   return Route{method, pattern, Access::kOperator, /*slow=*/false, run};
 }
-
-}  // namespace
 
 Route OpenRoundsOfKeyRoute(const ApiAccess& access) {
   return {"GET", "/admin/keys/{digest}/rounds", Access::kOperator, /*slow=*/true,

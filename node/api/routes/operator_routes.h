@@ -5,11 +5,16 @@
 #include <vector>
 
 #include "node/council/operator_actions.h"
+#include "node/questions/report/json.h"
 #include "node/api/ask/api_access.h"
 #include "node/api/router.h"
 #include "node/api/workers.h"
 
 namespace decentd {
+
+// Returns the reply to a JSON object. It can throw if a field is missing or has another type.
+using OperatorAction = std::function<absl::StatusOr<Json>(const Json& body)>;
+Route OperatorRoute(Workers& worker, const char* method, const char* pattern, OperatorAction action);
 
 // The routes run on `worker`, because they may take minutes. A recovery waits for peers, so it runs
 // on `recoveries`. All outlive the routes.

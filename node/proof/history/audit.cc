@@ -197,6 +197,10 @@ class Auditor {
       if (!log.read) continue;
       const auto stated = GetSigned(source, "retention?nonce=", &log.head.origin);
       log.retention = StatedRetention::Decode(stated.value_or(""));
+      const auto deleted = GetSigned(source, "deleted?nonce=", &log.head.origin);
+      for (const Digest& round : SplitHashes(deleted.value_or("")).value_or(Hashes{})) {
+        log.deleted.insert({round});
+      }
     }
   }
 

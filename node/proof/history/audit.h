@@ -43,6 +43,7 @@ struct AuditOptions {
   std::function<int64_t()> unix_ms = [] { return 0; };  // the auditor's clock
   NodeSet accepted_resets{};                            // their earlier logs count as not saved
   std::vector<SoughtRound> sought{};
+  bool accepts_deleted = false;  // a saved stock no longer owes a round that its node has deleted
 };
 
 struct AuditedLog {
@@ -57,7 +58,8 @@ struct AuditedLog {
   bool reset_since = false;       // than the saved one
   bool rewritten_before = false;  // that earlier log was rewritten
   std::optional<StatedRetention> retention{}, saved_retention{};  // a saved audit can lack it
-  uint64_t lost_leaves = 0;  // of `skipped`: the saved retention does not explain them
+  uint64_t lost_leaves = 0;     // of `skipped`: the saved retention does not explain them
+  std::set<RoundId> deleted{};  // on request, by the node's own word
 };
 
 struct AuditedRound {
@@ -74,6 +76,7 @@ struct AuditReport {
   std::vector<AuditedRound>
       missing;  // of these: with a wrong proof, or none although retention keeps it
   std::vector<AuditedRound> uncertified;  // of these: decided, but still open or abandoned
+  std::vector<AuditedRound> deleted;      // `logs`: the members that report the deletion
   std::vector<AuditedRound> unconfirmed;  // other rounds
   std::vector<AuditedRound> disputed;     // one for each of the different verdicts of a round
   uint64_t of_other_rosters = 0;          // of `rounds`: their roster is not trusted
@@ -87,6 +90,7 @@ struct AuditReport {
   Book to_save;
   std::vector<Stock> stocks_to_save;
   bool lost_since_saved = false;      // leaves or proofs, whose loss only the saved stocks show
+  bool deleted_since_saved = false;   // this includes a deleted round that no node has any more
   std::vector<std::string> unlogged;  // the sought ids that are not among `rounds`
 
   bool Tampered() const;

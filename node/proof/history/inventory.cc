@@ -80,7 +80,8 @@ bool Inventory::Explains(const StatedRetention& retention, const Item& item,
          (retention.bytes != 0 && (!shelf.measured || bytes > retention.bytes));
 }
 
-std::vector<Stock> Inventory::Conclude(AuditedLog& log, const std::function<uint64_t()>& growth) {
+std::vector<Stock> Inventory::Conclude(NodeIndex member, AuditedLog& log,
+                                       const std::function<uint64_t()>& growth) {
   if (!saved_.empty()) log.saved_retention = saved_.back().retention;
   const uint64_t grown = saved_.empty() ? 0 : growth();
   for (const Stock& stock : saved_) {
@@ -102,8 +103,10 @@ std::vector<Stock> Inventory::Conclude(AuditedLog& log, const std::function<uint
              (item.trace->confirmed || item.index < stock.size) &&
              !Explains(stock.retention, item, grown);
     };
-    const bool owed = std::ranges::any_of(saved_, misses);
-    item.trace->lost |= owed && item.trace->gone;
+    const bool is_deleted = item.trace->gone && item.trace->deleters.Has(member);
+    const bool owed =
+        !(is_deleted && options_.accepts_deleted) && std::ranges::any_of(saved_, misses);
+    (is_deleted ? item.trace->deleted_since_saved : item.trace->lost) |= owed && item.trace->gone;
     // The debt stays while peers have the proof. Otherwise, nodes could delete it in turn.
     if (owed || (is_held(item) && item.trace->confirmed)) next.AddProof(item.index);
   }

@@ -17,9 +17,11 @@ namespace decentd::history {
 // What all logs together show about one round.
 struct Trace {
   bool confirmed = false;
-  bool gone = false;                // no read node has its proof
-  std::optional<uint32_t> bytes{};  // of its proof, if it was fetched
-  bool lost = false;                // gone, against the saved retention of a node
+  bool gone = false;                 // no read node has its proof
+  std::optional<uint32_t> bytes{};   // of its proof, if it was fetched
+  bool lost = false;                 // gone, against the saved retention of a node
+  NodeSet deleters{};                // these members report that they have deleted it
+  bool deleted_since_saved = false;  // as `lost`, but this node is one of the deleters
 };
 
 class Inventory {
@@ -32,7 +34,8 @@ class Inventory {
   void AddUnlisted(const Digest& cluster_id, int64_t unix_ms);
   // Sets Trace::lost and the log's `lost_leaves`, and returns the stocks to save. `growth` returns
   // the number of leaves since the log's head, because retention continues during an audit.
-  std::vector<Stock> Conclude(AuditedLog& log, const std::function<uint64_t()>& growth);
+  std::vector<Stock> Conclude(NodeIndex member, AuditedLog& log,
+                              const std::function<uint64_t()>& growth);
 
  private:
   // Each roster has its own retention.

@@ -71,6 +71,7 @@ Union::Proof Union::FindProof(const Key& key, Logged& logged, const Roster& rost
 bool Union::IsMissing(const RoundId& round, const Logged& logged) {
   return std::ranges::any_of(logged.older, [&](size_t index) {
     const Older& older = olders_[index];
+    if (logged.deleters.Has(older.member)) return false;
     if (!absl::IsNotFound(Fetch(older.member, round).status())) return false;
     if (!Fetch(older.member, older.round).ok()) return false;
     useless_[older.member] = 0;
@@ -79,6 +80,10 @@ bool Union::IsMissing(const RoundId& round, const Logged& logged) {
 }
 
 void Union::Confirm(const Key& key, Logged& logged, AuditReport& report) {
+  logged.logs.ForEach([&](NodeIndex member) {
+    if (report.logs[member.value].deleted.contains(key.round)) logged.deleters.Add(member);
+  });
+  logged.holders = logged.holders - logged.deleters;  // the deletion can have followed the page
   logged.confirmed = logged.logs.Size() > options_.rosters.front().f();
   logged.proof = logged.holders.Empty() ? Proof::kNone : Proof::kClaimed;
   const auto roster = std::ranges::find(options_.rosters, key.cluster_id, &Roster::cluster_id);
@@ -102,7 +107,7 @@ void Union::Conclude(AuditReport& report,
       if (!logged.confirmed || logged.logs.Has(member)) continue;
       inventory.AddUnlisted(key.cluster_id, logged.unix_ms);
     }
-    std::ranges::move(inventory.Conclude(log, [&] { return growth(log); }),
+    std::ranges::move(inventory.Conclude(member, log, [&] { return growth(log); }),
                       std::back_inserter(report.stocks_to_save));
     report.lost_since_saved |= log.lost_leaves > 0;
   }
@@ -118,6 +123,8 @@ void Union::Conclude(AuditReport& report,
         (std::next(it) != rounds_.end() && same_round(std::next(it)))) {
       report.disputed.push_back(round);
     }
+    if (!logged.deleters.Empty()) report.deleted.push_back({key.round, logged.deleters});
+    report.deleted_since_saved |= logged.deleted_since_saved;
     if (!logged.confirmed && !logged.lost) {
       report.unconfirmed.push_back(round);
       continue;
@@ -138,10 +145,11 @@ void Union::Conclude(AuditReport& report,
       report.lost_since_saved = true;
     } else if (logged.uncertified) {
       report.uncertified.push_back(round);
-    } else {
+    } else if (logged.deleters.Empty()) {
       ++report.discarded;
     }
   }
+  report.lost_since_saved |= report.deleted_since_saved;
   for (const SoughtRound& one : sought) report.unlogged.push_back(one.id);
   for (const auto& [source, error] : errors_) report.errors[source].Update(error);
 }

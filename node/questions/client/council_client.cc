@@ -68,6 +68,18 @@ std::string ParametersOf(const RoundFilter& filter) {
   return query;
 }
 
+FoldedRun FoldedRunOf(const Json& run) {
+  const Json& usd = ValueAt(run, {"cost_usd"});
+  const double micro_usd = usd.is_number() ? std::round(usd.get<double>() * 1e6) : 0;
+  return {TextAt(run, {"id"}),
+          TextAt(run, {"kind"}),
+          CountAt(run, {"rounds"}).value_or(0),
+          TextAt(run, {"question"}),
+          static_cast<uint32_t>(CountAt(run, {"turns"}).value_or(0)),
+          CountAt(Json(micro_usd), {}).value_or(0),
+          ValueAt(run, {"cost_known"}) != true};
+}
+
 // Splits a stream of server-sent events into their data.
 class EventReader {
  public:
@@ -243,9 +255,7 @@ absl::StatusOr<FoundRounds> CouncilClient::FindRounds(const RoundFilter& filter)
       const absl::StatusOr<RoundSummary> round = FromJson<RoundSummary>(one);
       if (!round.ok()) return round.status();
       found.rounds.push_back(*round);
-      if (const auto count = CountAt(one, {"run", "rounds"})) {
-        found.runs[round->id] = {TextAt(one, {"run", "id"}), TextAt(one, {"run", "kind"}), *count};
-      }
+      if (const Json* run = MemberAt(one, {"run"})) found.runs[round->id] = FoldedRunOf(*run);
     }
     found.complete &= ValueAt(*json, {"complete"}) != false;
     if (page.empty() || ValueAt(*json, {"has_more"}) != true) break;

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/base/json/members.h"
+#include "node/questions/report/deletion_json.h"
 #include "node/questions/report/json.h"
 #include "node/questions/report/proposal_json.h"
 #include "node/council/operator_actions.h"
@@ -165,6 +166,25 @@ absl::StatusOr<RecoveryStep> OperatorClient::RecoverRounds(const std::string& so
   if (!reply.ok()) return reply.status();
   return RecoveryStep{CountAt(*reply, {"recovered"}).value_or(0), CountAt(*reply, {"rejected"}).value_or(0),
                       TextAt(*reply, {"rejection"}), TextAt(*reply, {"cursor"})};
+}
+
+absl::StatusOr<Selection> OperatorClient::SelectRounds(const DeletionWish& wish) const {
+  const auto reply =
+      CallNode(address_, "POST", "/admin/rounds/select", ToJson(wish), absl::InfiniteDuration());
+  if (!reply.ok()) return reply.status();
+  if (reply->is_object()) return SelectionFromJson(*reply);
+  return absl::OutOfRangeError("the node has selected too many rounds; name a longer text");
+}
+
+absl::Status OperatorClient::RemoveRounds(const std::vector<RoundToDelete>& rounds) const {
+  return CallNode(address_, "POST", "/admin/rounds/delete", {{"rounds", ToJson(rounds)}},
+                  absl::InfiniteDuration())
+      .status();
+}
+
+absl::Status OperatorClient::Purge() const {
+  return CallNode(address_, "POST", "/admin/rounds/purge", Json::object(), absl::InfiniteDuration())
+      .status();
 }
 
 absl::StatusOr<RosterStatus> OperatorClient::AdoptRoster(const std::string& text) const {

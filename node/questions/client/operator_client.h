@@ -7,6 +7,7 @@
 #include "absl/status/statusor.h"
 #include "node/council/compaction.h"
 #include "node/council/council.h"
+#include "node/council/deletion.h"
 #include "node/council/recovery_step.h"
 #include "node/questions/client/council_client.h"
 
@@ -48,6 +49,10 @@ class OperatorClient {
   absl::Status Reload(std::vector<std::string>* needs_restart = nullptr) const;
   // `source`: a peer's name, or the absolute path of a folder.
   absl::StatusOr<RecoveryStep> RecoverRounds(const std::string& source, const std::string& cursor) const;
+  // As DeletionActions.
+  absl::StatusOr<Selection> SelectRounds(const DeletionWish& wish) const;
+  absl::Status RemoveRounds(const std::vector<RoundToDelete>& rounds) const;
+  absl::Status Purge() const;
 
  private:
   OperatorClient(std::string data_directory, const std::string& socket);

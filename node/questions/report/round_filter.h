@@ -18,7 +18,7 @@ struct RoundFilter {
   std::optional<RoundId> after{};
   std::string search{}, id_prefix{}, run{};
   int64_t since_unix_ms = 0;
-  bool fold = false;                        // only the newest matching round of each run
+  bool fold = false;                        // one round for each FoldedRun
   std::optional<std::set<RoundId>> only{};  // the rounds that the client may read; no value: all
   bool without_local = false;
 
@@ -28,10 +28,18 @@ struct RoundFilter {
   }
 };
 
-// The rounds of one `batch` or `evaluate`, or of the hook, that ended on one day.
+inline constexpr char kConversationKind[] = "conversation";
+
+// The rounds of one `batch` or `evaluate`, or of the hook, that ended on one day and match the
+// filter. Or all rounds of a conversation, of which one matches.
 struct FoldedRun {
-  std::string id{}, kind{};  // kind: "table" or "hook"
-  uint64_t rounds = 0;       // that match the filter
+  std::string id{}, kind{};  // kind: "table", "hook" or kConversationKind
+  uint64_t rounds = 0;
+  // Only of a conversation:
+  std::string question{};  // its first one
+  uint32_t turns = 0;
+  uint64_t micro_usd = 0;
+  bool cost_unknown = false;  // the sum lacks a call
 };
 
 struct FoundRounds {

@@ -37,6 +37,12 @@ std::string RoundsJson(const FoundRounds& found, Expand expand,
     if (const auto folded = found.runs.find(rounds[i].id); folded != found.runs.end()) {
       const FoldedRun& run = folded->second;
       json["run"] = {{"id", run.id}, {"kind", run.kind}, {"rounds", run.rounds}};
+      if (run.kind == kConversationKind) {
+        json["run"].update({{"question", run.question},
+                            {"turns", run.turns},
+                            {"cost_usd", static_cast<double>(run.micro_usd) / 1e6},
+                            {"cost_known", !run.cost_unknown}});
+      }
     }
     if (expand != Expand::kNothing) {
       json[expand == Expand::kDecent ? "decent" : "result"] = Account(accounts[i]);

@@ -73,6 +73,9 @@ absl::StatusOr<Archive> Archive::Open(const Store& store) {
   };
   status = store.Scan(keys::kDecided, PrefixEnd(keys::kDecided), false, note_decision);
   if (!status.ok()) return status;
+  absl::StatusOr<std::set<RoundId>> deleted = archive::ReadDeleted(store);
+  if (!deleted.ok()) return deleted.status();
+  archive.deleted_ = *std::move(deleted);
   const absl::StatusOr<std::string> watermark = store.Get(keys::kWatermark);
   if (watermark.ok()) {
     archive.watermark_ = static_cast<int64_t>(keys::FromBigEndian(*watermark));
@@ -85,7 +88,7 @@ absl::StatusOr<Archive> Archive::Open(const Store& store) {
 void Archive::Note(const RoundId& round, const store::v1::RoundSummary& summary,
                    int64_t expiry_unix_ms) {
   const uint64_t bytes = summary.ByteSizeLong() + summary.bundle_bytes() - summary.bytes_in_parts();
-  records_[round] = {expiry_unix_ms, bytes};
+  records_[round] = {expiry_unix_ms, summary.finished_unix_ms(), bytes};
   record_bytes_ += bytes;
   by_time_.emplace(summary.finished_unix_ms(), round);
 }
@@ -115,9 +118,30 @@ void Archive::AddRecord(const RoundId& round, const store::v1::RoundSummary& sum
 }
 
 void Archive::AddTombstone(const RoundId& round, int64_t expiry_unix_ms, WriteBatch* writes) {
-  PutTombstone(round, {expiry_unix_ms, Tombstone::kGivenUp}, writes);
-  // A repair can bring back the journal of a finished round.
+  // A repair can bring back the journal of a deleted or a finished round.
+  if (!deleted_.contains(round)) PutTombstone(round, {expiry_unix_ms, Tombstone::kGivenUp}, writes);
   if (!HasRecord(round)) parts_.Release(round, writes);
+}
+
+// The mark has a key of its own, because earlier releases reject a longer tombstone.
+void Archive::Delete(const RoundId& round, int64_t expiry_unix_ms, WriteBatch* writes) {
+  if (HasRecord(round)) EraseRecord(round, writes);
+  parts_.Release(round, writes);
+  PutTombstone(round, {std::max(expiry_unix_ms, tombstones_[round].expiry), Tombstone::kDiscarded},
+               writes);
+  deleted_.insert(round);
+  writes->Put(keys::OfRound(keys::kDeleted, round), "");
+}
+
+void Archive::EraseRecord(const RoundId& round, WriteBatch* writes) {
+  const Kept kept = records_.at(round);
+  writes->Delete(keys::OfRound(keys::kSummary, round));
+  writes->Delete(keys::OfRound(keys::kBundle, round));
+  writes->Delete(keys::ByTime(kept.finished, round));
+  for (const auto cache : keys::kCaches) writes->Delete(keys::ByTime(kept.finished, round, cache));
+  record_bytes_ -= kept.bytes;
+  by_time_.erase({kept.finished, round});
+  records_.erase(round);
 }
 
 void Archive::PutTombstone(const RoundId& round, const Mark& mark, WriteBatch* writes) {
@@ -129,6 +153,7 @@ void Archive::PutTombstone(const RoundId& round, const Mark& mark, WriteBatch* w
 
 void Archive::EraseTombstone(const RoundId& round, WriteBatch* writes) {
   if (tombstones_.erase(round) > 0) writes->Delete(keys::OfRound(keys::kTombstone, round));
+  if (deleted_.erase(round) > 0) writes->Delete(keys::OfRound(keys::kDeleted, round));
   if (decided_unix_ms_.erase(round) > 0) writes->Delete(keys::OfRound(keys::kDecided, round));
 }
 
@@ -174,26 +199,17 @@ void Archive::DiscardRecords(const Retention& retention, int64_t now_unix_ms, Wr
   size_t remaining = by_time_.size();
   // The tombstone still shows that this node voted in the round, and that it had the record.
   for (auto it = by_time_.begin(); it != by_time_.end(); --remaining) {
-    const auto [finished, round] = *it;
+    const auto [finished, round] = *it++;
     const bool lacks_room = LacksRoom(retention, remaining);
     if (!lacks_room && !IsTooOld(retention, finished, now_unix_ms)) break;
     const int64_t expiry = records_[round].expiry;
     // If the clock was behind when the round finished, only the query shows the round's age.
     const bool asked_recently =
         retention.lifetime_ms && expiry - *retention.lifetime_ms >= now_unix_ms - retention.age_ms;
-    if (expiry >= now_unix_ms || (asked_recently && !lacks_room)) {
-      ++it;
-      continue;
-    }
+    if (expiry >= now_unix_ms || (asked_recently && !lacks_room)) continue;
     PutTombstone(round, {expiry, Tombstone::kDiscarded}, writes);
-    writes->Delete(keys::OfRound(keys::kSummary, round));
-    writes->Delete(keys::OfRound(keys::kBundle, round));
-    writes->Delete(keys::ByTime(finished, round));
-    for (const auto cache : keys::kCaches) writes->Delete(keys::ByTime(finished, round, cache));
+    EraseRecord(round, writes);
     parts_.Release(round, writes);
-    record_bytes_ -= records_[round].bytes;
-    records_.erase(round);
-    it = by_time_.erase(it);
   }
 }
 
@@ -241,7 +257,23 @@ absl::StatusOr<Tombstone> ReadTombstone(const Store& store, const RoundId& round
   return value.status();
 }
 
+absl::StatusOr<std::set<RoundId>> ReadDeleted(const Store& store) {
+  std::set<RoundId> deleted;
+  const auto add = [&](std::string_view key, std::string_view /*value*/) {
+    if (const std::optional<RoundId> round = keys::RoundOf(key)) deleted.insert(*round);
+    return true;
+  };
+  const absl::Status status = store.Scan(keys::kDeleted, PrefixEnd(keys::kDeleted), false, add);
+  if (!status.ok()) return status;
+  return deleted;
+}
+
+bool IsDeleted(const Store& store, const RoundId& round) {
+  return store.Get(keys::OfRound(keys::kDeleted, round)).ok();
+}
+
 absl::Status WhyNoRecord(const Store& store, const RoundId& round) {
+  if (IsDeleted(store, round)) return absl::NotFoundError("round " + round.Hex() + " was deleted");
   const absl::StatusOr<Tombstone> tombstone = ReadTombstone(store, round);
   if (!tombstone.ok()) return tombstone.status();
   switch (*tombstone) {

@@ -64,6 +64,9 @@ class Archive {
   // The time of this node's decision in such a round. It stays as long as the tombstone.
   void NoteDecision(const RoundId& round, int64_t unix_ms, WriteBatch* writes);
   std::optional<int64_t> DecidedAt(const RoundId& round) const;
+  // Discards the round whatever its state is, so that this node neither votes in it nor stores it
+  // again. The caller removes its journal.
+  void Delete(const RoundId& round, int64_t expiry_unix_ms, WriteBatch* writes);
   void RaiseWatermark(int64_t to_unix_ms, WriteBatch* writes);
   // Discards what exceeds the retention. A discarded record leaves a tombstone. A discarded
   // tombstone raises the watermark.
@@ -83,6 +86,7 @@ class Archive {
 
   struct Kept {
     int64_t expiry = 0;
+    int64_t finished = 0;
     uint64_t bytes = 0;  // without parts
   };
   PartStore parts_;
@@ -94,12 +98,14 @@ class Archive {
     int64_t expiry = 0;
     Tombstone tombstone = Tombstone::kGivenUp;
   };
+  void EraseRecord(const RoundId& round, WriteBatch* writes);
   void PutTombstone(const RoundId& round, const Mark& mark, WriteBatch* writes);
   void EraseTombstone(const RoundId& round, WriteBatch* writes);
   void DiscardTombstones(uint64_t max_tombstones, int64_t now_unix_ms, WriteBatch* writes);
 
   std::map<RoundId, Mark> tombstones_;
   std::map<RoundId, int64_t> decided_unix_ms_;
+  std::set<RoundId> deleted_;  // among the tombstones
   int64_t watermark_ = 0;
 };
 
@@ -110,6 +116,9 @@ namespace archive {
 absl::StatusOr<std::string> ReadBundle(const Store& store, const RoundId& round);
 absl::StatusOr<store::v1::RoundSummary> ReadSummary(const Store& store, const RoundId& round);
 absl::StatusOr<Tombstone> ReadTombstone(const Store& store, const RoundId& round);
+// The rounds whose tombstone is from Archive::Delete.
+absl::StatusOr<std::set<RoundId>> ReadDeleted(const Store& store);
+bool IsDeleted(const Store& store, const RoundId& round);
 // The error for a client that requests a round without record and journal: FAILED_PRECONDITION if
 // the round was given up, otherwise NOT_FOUND.
 absl::Status WhyNoRecord(const Store& store, const RoundId& round);

@@ -3,6 +3,7 @@
 #include <type_traits>
 
 #include "node/codec/peer_codec.h"
+#include "node/runtime/database/keys.h"
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/database/part_store.h"
 
@@ -115,6 +116,20 @@ absl::StatusOr<std::optional<Digest>> RestoreQuery(const Store& store, const Rou
   if (!body.ok()) return body.status();
   record->mutable_events(0)->mutable_envelope()->set_body(*std::move(body));
   return std::optional(*root);
+}
+
+absl::Status AddOpenRounds(const Store& shelf, std::set<RoundId>& open) {
+  for (std::string from(keys::kJournal);;) {
+    std::optional<RoundId> round;
+    absl::Status status = shelf.Scan(from, PrefixEnd(keys::kJournal), false,
+                                     [&](std::string_view key, std::string_view) {
+                                       round = keys::RoundOf(key);
+                                       return false;
+                                     });
+    if (!status.ok() || !round) return status;
+    open.insert(*round);
+    from = PrefixEnd(keys::OfRound(keys::kJournal, *round));
+  }
 }
 
 absl::StatusOr<std::vector<Entry>> Decode(const store::v1::JournalRecord& record,

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -26,6 +27,9 @@ void AppendQueryWithoutBody(const Verified<Query>& query, store::v1::JournalReco
 // If the record begins with such a Query, inserts the body, and returns the root of its parts.
 absl::StatusOr<std::optional<Digest>> RestoreQuery(const Store& store, const RoundId& round,
                                                    store::v1::JournalRecord* record);
+
+// Adds the rounds that have a journal. Reads one key of each.
+absl::Status AddOpenRounds(const Store& shelf, std::set<RoundId>& open);
 
 // A statement of this node.
 struct Own {

@@ -37,6 +37,7 @@ inline constexpr std::string_view kTally = "y/";      // finished, round -> memb
 inline constexpr std::string_view kOrigin = "d/";     // finished, round -> see round_cache.h
 inline constexpr std::string_view kWords = "f/";      // the same
 inline constexpr std::string_view kTombstone = "x/";  // round -> expiry, why it has no record
+inline constexpr std::string_view kDeleted = "X/";    // round whose tombstone is from a deletion
 inline constexpr std::string_view kDecided = "D/";    // round that was given up -> when it decided
 inline constexpr std::string_view kEvidence = "e/";   // digest -> StoredEvidence
 inline constexpr std::string_view kRoot = "q/";       // round -> top part of its large Query
@@ -62,6 +63,7 @@ inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API 
 inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
 inline constexpr std::string_view kHistory = "l/";    // see node/proof/history/log.h
 inline constexpr std::string_view kOwner = "z/";      // see node/api/ask/round_owners.cc
+inline constexpr std::string_view kDeleting = "P";    // see node/daemon/round_deleter.h
 inline constexpr std::string_view kUpgradeRoster = "U";  // see node/stored/upgrade_members.h
 
 inline constexpr std::string_view kCaches[] = {kTally, kOrigin, kWords};

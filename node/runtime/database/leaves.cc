@@ -8,6 +8,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/proof/bundle.h"
 #include "node/runtime/database/archive.h"
+#include "node/runtime/database/journal.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
 #include "storage/keyspace.h"
@@ -55,21 +56,6 @@ absl::Status AddStoredRounds(const Store& seat, const history::Log& log, std::st
   }
   cursor = found.size() < kRoundsPerCheck ? "" : found.back() + '\0';
   return status;
-}
-
-// Reads one key of each journal.
-absl::Status AddOpenRounds(const Store& seat, std::set<RoundId>& open) {
-  for (std::string from(keys::kJournal);;) {
-    std::optional<RoundId> round;
-    absl::Status status = seat.Scan(from, PrefixEnd(keys::kJournal), false,
-                                    [&](std::string_view key, std::string_view) {
-                                      round = keys::RoundOf(key);
-                                      return false;
-                                    });
-    if (!status.ok() || !round) return status;
-    open.insert(*round);
-    from = PrefixEnd(keys::OfRound(keys::kJournal, *round));
-  }
 }
 
 absl::StatusOr<int64_t> FinishedAt(const Store& seat, const RoundId& round) {
@@ -134,19 +120,31 @@ absl::StatusOr<bool> LeafCollector::AppendSome(Store& store, history::Log& log, 
   return more;
 }
 
+absl::StatusOr<std::string> DeletedRounds(Store& store) {
+  const auto keyspaces = seat_table::Keyspaces(store);
+  if (!keyspaces.ok()) return keyspaces.status();
+  std::string ids;
+  for (const std::string& prefix : *keyspaces) {
+    const absl::StatusOr<std::set<RoundId>> deleted = archive::ReadDeleted(Keyspace(store, prefix));
+    if (!deleted.ok()) return deleted.status();
+    for (const RoundId& round : *deleted) ids += round.digest.View();
+  }
+  return ids;
+}
+
 absl::Status AddStoredProofs(Store& store, history::Page& page) {
   const auto seats = seat_table::Read(store);
   if (!seats.ok()) return seats.status();
   // The journals are read first, so a round that finishes meanwhile appears in one of both.
   std::set<RoundId> open;
-  absl::Status status = AddOpenRounds(store, open);
+  absl::Status status = journal::AddOpenRounds(store, open);
   std::map<Digest, std::string> keyspaces;
   std::map<Digest, int64_t> horizons;
   for (const SeatRecord& seat : *seats) {
     status.Update(ReadHorizon(Keyspace(store, seat.keyspace), horizons[seat.roster.cluster_id()]));
     if (seat.keyspace.empty()) continue;
     keyspaces[seat.roster.cluster_id()] = seat.keyspace;
-    status.Update(AddOpenRounds(Keyspace(store, seat.keyspace), open));
+    status.Update(journal::AddOpenRounds(Keyspace(store, seat.keyspace), open));
   }
   // In the order of the store's keys, so that each file and block is read once.
   std::multimap<RoundId, std::pair<Digest, int64_t*>> to_read;

@@ -22,6 +22,9 @@ class LeafCollector {
   std::map<std::string, std::string> cursors_;
 };
 
+// The ids of the council's rounds that an operator or an asker has deleted, one after the other.
+absl::StatusOr<std::string> DeletedRounds(Store& store);
+
 // Sets finished_unix_ms in each entry. Thread-safe.
 absl::Status AddStoredProofs(Store& store, history::Page& page);
 

@@ -19,11 +19,13 @@ EVERYTHING = (200, 403, 200, 403, 401)
 ROUND = (200, 404, 200, 403, 401)
 ASKS = (200, 200, 403, 403, 401)
 CONTINUES = (200, 400, 403, 403, 401)
+DELETES = (404, 403, 403, 403, 401)  # of an unknown round, so that the secret one stays
 RULES = {
     "POST /v1/chat/completions": ASKS,
     "POST /v1/responses": CONTINUES,
     "POST /v1/responses/compact": CONTINUES,
     "GET /v1/responses/{id}": ROUND,
+    "DELETE /v1/responses/{id}": DELETES,
     "POST /v1/messages": ASKS,
     "POST /v1/messages/count_tokens": COUNCIL,
     "POST /v1/judgements": ASKS,
@@ -34,6 +36,7 @@ RULES = {
     "GET /v1/rounds": COUNCIL,
     "POST /v1/rounds": (202, 202, 403, 403, 401),
     "GET /v1/rounds/{id}": ROUND,
+    "DELETE /v1/rounds/{id}": DELETES,
     "GET /v1/rounds/{id}/events": ROUND,
     "POST /v1/rounds/{id}/cancel": (202, 404, 403, 403, 401),
     "GET /v1/rounds/{id}/bundle": ROUND,
@@ -45,6 +48,7 @@ RULES = {
     "GET /v1/history/checkpoint": EVERYTHING,
     "GET /v1/history/checkpoints": EVERYTHING,
     "GET /v1/history/retention": EVERYTHING,
+    "GET /v1/history/deleted": EVERYTHING,
     "GET /v1/history/consistency": EVERYTHING,
     "GET /v1/history/inclusion": EVERYTHING,
     "GET /v1/history/leaves": EVERYTHING,
@@ -108,7 +112,8 @@ class Scopes(SharedCluster):
         paths = json.loads((ROOT / "node/api/openapi.json").read_text())["paths"]
         for method, path in [(one.upper(), at) for at in paths for one in paths[at]]:
             prefix = "resp_" if "responses" in path else ""
-            url = path.format(id=prefix + self.secret, model="decent") + QUERIES.get(path, "")
+            named = "0" * 64 if method == "DELETE" else self.secret
+            url = path.format(id=prefix + named, model="decent") + QUERIES.get(path, "")
             body = bodies.get(path, question(max_tokens=99)) if method == "POST" else None
             for scope, client, expected in zip(
                 SCOPES, clients, RULES[f"{method} {path}"], strict=True

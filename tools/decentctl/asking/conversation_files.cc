@@ -3,7 +3,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -105,6 +107,17 @@ std::vector<fs::path> ListConversationFiles(const fs::path& council) {
     if (!place.empty()) files.insert(council / (place + kConversationEnding));
   }
   return {files.begin(), files.end()};
+}
+
+std::vector<fs::path> ListAllConversationFiles() {
+  std::vector<fs::path> files;
+  if (UserStateFolder().empty()) return files;
+  std::error_code ignored;
+  for (const fs::directory_entry& council :
+       fs::directory_iterator(FolderOfAllConversations(), ignored)) {
+    std::ranges::move(ListConversationFiles(council), std::back_inserter(files));
+  }
+  return files;
 }
 
 absl::StatusOr<ConversationFile> ReadConversationFile(const fs::path& file) {

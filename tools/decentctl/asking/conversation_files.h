@@ -47,6 +47,7 @@ Descriptor LockConversations();
 
 // `council`: a result of FolderOfConversations.
 std::vector<std::filesystem::path> ListConversationFiles(const std::filesystem::path& council);
+std::vector<std::filesystem::path> ListAllConversationFiles();
 // NOT_FOUND if this place has had no conversation. DecodeConversation notices damage.
 absl::StatusOr<ConversationFile> ReadConversationFile(const std::filesystem::path& file);
 // Atomic.

@@ -13,6 +13,7 @@
 #include "node/proof/facts.h"
 #include "node/questions/asking/after_turn.h"
 #include "node/questions/asking/check_turns.h"
+#include "node/questions/asking/conversation_digests.h"
 #include "node/questions/asking/policies/solo.h"
 #include "node/questions/report/check_report.h"
 #include "tools/decentctl/asking/stored_members.h"
@@ -25,7 +26,6 @@ constexpr std::string_view kConversationStart = "decentd conversation 1\n";
 constexpr std::string_view kCheckedStart = "decentd checked conversation 1\n";
 constexpr std::string_view kAcceptedStart = "decentd accepted proposal 1\n";
 constexpr std::string_view kStoppedStart = "decentd stopped question 1\n";
-constexpr std::string_view kNoteOfStop = "\n\n[The user stopped this answer here.]";
 
 // Providers reject a call that no result follows, so calls continue as text.
 std::string ReplyAsText(const InquiryResult& result) {

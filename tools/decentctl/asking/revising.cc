@@ -8,6 +8,7 @@
 #include "node/questions/asking/revision.h"
 #include "node/questions/report/unconfirmed_answer.h"
 #include "tools/decentctl/asking/open_conversation.h"
+#include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/view/member_names.h"
 
 namespace decentd {

@@ -28,7 +28,7 @@ constexpr size_t kMaxSavedCheckpointBytes = 16 << 20;
 struct AuditCommandOptions : OnlineOptions {
   std::string save, since;
   std::vector<std::string> rounds, accepted_resets;
-  bool proofs = false;
+  bool proofs = false, accept_deleted = false;
 };
 
 absl::Status ReadSavedCheckpoints(const std::string& path, history::AuditOptions& audit) {
@@ -164,6 +164,7 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
   audit.nonce = NewEd25519Signer()->public_key().Hex();
   audit.unix_ms = [] { return absl::ToUnixMillis(absl::Now()); };
   audit.all_proofs = options.proofs;
+  audit.accepts_deleted = options.accept_deleted;
   // Nodes of a large council send their cosignatures less often.
   audit.wait = [left = absl::Seconds(10) + absl::Milliseconds(10) * roster.n() * roster.n(),
                 pause = absl::Milliseconds(100)]() mutable {
@@ -231,6 +232,9 @@ void AddAuditCommand(CLI::App& app, Context& context) {
       ->add_option("--accept-reset", options->accepted_resets,
                    "Accept that this member has begun a new log since the saved file. Repeatable")
       ->type_name("NAME");
+  command->add_flag(
+      "--accept-deleted", options->accept_deleted,
+      "Accept the rounds that the nodes have deleted on request since the saved file");
   command->add_flag("--proofs", options->proofs, "Also fetch and verify the proof of each round");
   AddJsonFlag(command, options->json);
   SetExamples(command, {"decentctl audit", "decentctl audit --save audit.txt",

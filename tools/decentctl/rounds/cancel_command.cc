@@ -12,9 +12,9 @@
 #include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/asking/connection.h"
 #include "tools/decentctl/base/council_choice.h"
-#include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/rounds/node_folders.h"
 
 namespace decentd {
 namespace {
@@ -71,15 +71,6 @@ ExitCode RunCancel(const Context& context, const CancelOptions& options, const O
                 << EffectInWords(*round, context.invocation) << "\n";
   }
   return ExitCode::kOk;
-}
-
-// The folders of the selected council's nodes on this machine.
-std::vector<std::string> OwnNodeFolders(const CancelOptions& options) {
-  if (options.config.empty())
-    return options.nodes.empty() ? NodeFolders("") : std::vector<std::string>();
-  const up::fs::path council = up::FolderNamedBy(options.config);
-  const up::fs::path beside = up::fs::path(options.config).parent_path();
-  return NodeFolders(council.empty() ? (beside / ".").string() : council.string());
 }
 
 // Over its socket, a node cancels each round that it has signed, whichever API key has asked.

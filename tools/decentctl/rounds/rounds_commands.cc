@@ -19,6 +19,7 @@
 #include "tools/decentctl/hook/call_report.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/rounds/cancel_command.h"
+#include "tools/decentctl/rounds/delete_command.h"
 #include "tools/decentctl/rounds/explain_command.h"
 #include "tools/decentctl/rounds/fetch_round.h"
 #include "tools/decentctl/rounds/known_checks.h"
@@ -100,6 +101,36 @@ std::vector<Cell> ListedColumns(std::vector<Cell> cells, const Screen& screen,
   return cells;
 }
 
+// Null if the line is a single round.
+const FoldedRun* FoldedAt(const FoundRounds& found, const RoundSummary& round) {
+  const auto run = found.runs.find(round.id);
+  return run != found.runs.end() && run->second.rounds > 1 ? &run->second : nullptr;
+}
+
+std::string TitleOfConversation(const FoldedRun& run) {
+  std::string cost;
+  if (run.micro_usd > 0) {
+    cost = Concat(", ", FormatUsd(static_cast<double>(run.micro_usd) / 1e6), run.cost_unknown ? "+" : "");
+  }
+  return Concat("[", FormatCount(run.turns, "turn"), cost, "] ", run.question);
+}
+
+// Both hints name the newest line that they concern.
+void AdviseOnFoldedLines(const FoundRounds& found, const Context& context) {
+  std::string conversation, folded;
+  for (const RoundSummary& round : found.rounds) {
+    const FoldedRun* run = FoldedAt(found, round);
+    if (run == nullptr) continue;
+    const std::string id = round.id.Hex().substr(0, 8);
+    if (folded.empty()) folded = id;
+    if (conversation.empty() && run->kind == kConversationKind) conversation = id;
+  }
+  if (!conversation.empty()) {
+    context.err << "To continue: " << context.invocation.Advised("chat " + conversation) << "\n";
+  }
+  if (!folded.empty()) context.err << "To list a folded line, add: --unfold " << folded << "\n";
+}
+
 std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const Screen& screen) {
   const bool shared = IsSharedCouncil(setup);
   std::optional<TextTable::Column> asker_column;
@@ -117,9 +148,12 @@ std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const 
                          absl::LocalTimeZone()),
         ListedResultOf(round, setup.TrustedFor(round.cluster_id)),
         level.empty() ? "-" : level, QuestionOf(round)};
-    if (const auto run = found.runs.find(round.id); run != found.runs.end() && run->second.rounds > 1) {
+    const FoldedRun* run = FoldedAt(found, round);
+    if (run != nullptr && run->kind == kConversationKind) {
+      cells.back() = TitleOfConversation(*run);
+    } else if (run != nullptr) {
       cells = {cells[0], cells[1], "", "",
-               Concat("[", run->second.kind, ": ", run->second.rounds, " rounds] ", round.question)};
+               Concat("[", run->kind, ": ", run->rounds, " rounds] ", round.question)};
     }
     std::optional<std::string> asker;
     if (shared) asker = round.sponsor.empty() ? "-" : PrintableLine(round.sponsor);
@@ -178,12 +212,7 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
   } else {
     context.err << "No stored round matches.\n";
   }
-  for (const RoundSummary& round : found.rounds) {
-    const auto run = found.runs.find(round.id);
-    if (run == found.runs.end() || run->second.rounds < 2) continue;
-    context.err << "To list a folded line, add: --unfold " << round.id.Hex().substr(0, 8) << "\n";
-    break;
-  }
+  AdviseOnFoldedLines(found, context);
   if (found.rounds.size() == options.filter.limit) {
     context.err << "For older rounds, use --search or --limit.\n";
   }
@@ -286,7 +315,7 @@ std::variant<Answered, ExitCode> FetchRound(const Context& context, const Online
 
 void AddRoundsCommands(CLI::App& app, Context& context) {
   CLI::App* rounds =
-      app.add_subcommand("rounds", "Find and show earlier answers, and export or cancel rounds");
+      app.add_subcommand("rounds", "Find, show, export, cancel or delete earlier rounds");
   rounds->require_subcommand(1);
   const auto add = [&](const char* name, const char* help, auto action) {
     return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);
@@ -322,6 +351,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
   AddCancelCommand(*rounds, context);
+  AddDeleteCommand(*rounds, context);
   AddRecoverCommand(*rounds, context);
   AddExplainCommand(app, context);
 }

@@ -125,10 +125,11 @@ void AppendAuditedLog(std::string& text, const std::string& name, const AuditedL
 }
 
 void AppendAuditedRounds(std::string& text, std::string_view title,
-                         const std::vector<AuditedRound>& rounds, const Roster& roster) {
+                         const std::vector<AuditedRound>& rounds, const Roster& roster,
+                         std::string_view verb = "logged") {
   if (!rounds.empty()) Append(text, title, ":\n");
   for (size_t i = 0; i < std::min(rounds.size(), kMaxAuditedRoundsShown); ++i) {
-    Append(text, "  ", rounds[i].round.Hex(), "  logged by ",
+    Append(text, "  ", rounds[i].round.Hex(), "  ", verb, " by ",
            Join(NamesOfLogs(rounds[i].logs, roster), ", "), "\n");
   }
   if (rounds.size() > kMaxAuditedRoundsShown) {
@@ -201,6 +202,13 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
                       report.unconfirmed, roster);
   AppendAuditedRounds(text, "Decided rounds that are still open, or were abandoned",
                       report.uncertified, roster);
+  AppendAuditedRounds(text, "Rounds that the nodes report as deleted on request", report.deleted,
+                      roster, "deleted");
+  if (report.deleted_since_saved) {
+    text +=
+        "DELETED since the saved checkpoints: no node has some of these rounds any more. If you "
+        "accept the operators' reason, add --accept-deleted\n";
+  }
   if (report.unfetched > 0) {
     Append(text, "Could not fetch ", CountWithCommas(report.unfetched, "proof"),
            ". Repeat the audit.\n");
@@ -258,6 +266,8 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
           {"saved_logs_of_former_members", report.saved_of_former_members},
           {"enough_saved_logs", report.CoversSaved() && !report.saved_too_few},
           {"discarded_proofs", report.discarded},
+          {"deleted", rounds(report.deleted)},
+          {"deleted_since_saved", report.deleted_since_saved},
           {"unfetched_proofs", report.unfetched},
           {"unlogged_rounds", report.unlogged},
           {"missing_proofs", rounds(report.missing)},

@@ -204,7 +204,7 @@ std::string Total(const Json& reply, size_t width) {
   if (late) text += " Calls that a round did not wait for are not included.";
   if (plan) text += " The fee of your plan is not included.";
   if (ValueAt(reply, {"rounds_deleted"}) == true) {
-    text += " The real cost can be higher, because the node has deleted rounds (retention).";
+    text += " The real cost can be higher, because the node has deleted rounds.";
   }
   return "\n" + Paragraph(width, text);
 }
