@@ -74,6 +74,6 @@ if(TARGET decentd AND TARGET decentctl)
                        e2e_members_beside_release e2e_solo_beside_release e2e_tables_of_release
                        e2e_faulty_beside_release e2e_withheld_beside_release e2e_same_day
                        e2e_late_judges_beside_release e2e_local_beside_release e2e_interface
-                       e2e_own_node PROPERTIES LABELS previous)
+                       e2e_own_node e2e_deletion_beside_release PROPERTIES LABELS previous)
   set_property(TEST e2e_each_step APPEND PROPERTY LABELS previous)
 endif()

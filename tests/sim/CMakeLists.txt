@@ -74,6 +74,7 @@ add_test(NAME sim_money_test COMMAND simulate --focus money --nodes 4 --seeds 16
 set_tests_properties(sim_choice_test sim_cancel_test sim_money_test PROPERTIES LABELS sim TIMEOUT 600)
 
 decentd_test(sim_twin_test SOURCES twin_test.cc DEPS sim)
+decentd_test(sim_deletion_test SOURCES deletion_test.cc DEPS sim)
 add_test(NAME sim_local_test COMMAND simulate --liars "offers local rounds" --nodes 4 --seeds 10)
 set_tests_properties(sim_local_test PROPERTIES LABELS sim TIMEOUT 600)
 

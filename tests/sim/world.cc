@@ -13,7 +13,7 @@ namespace {
 
 // After the last record: late repetitions, and what a liar still has to say.
 constexpr int64_t kLingerMs = 1'000;
-constexpr uint64_t kCancelTicket = UINT64_MAX;  // questions have their numbers as tickets
+constexpr uint64_t kOtherTicket = UINT64_MAX;  // questions have their numbers as tickets
 
 }  // namespace
 
@@ -87,7 +87,7 @@ int64_t World::Patience() const {
 std::vector<int> World::Lacking(const RoundId& round) const {
   std::vector<int> lacking;
   for (int i = 0; i < plan_.n; ++i) {
-    if (!honest(i)) continue;
+    if (!honest(i) || deleted_.contains(round)) continue;
     if (!archive::ReadSummary(node(i).disk(), round).ok() && !Discarded(i, round)) {
       lacking.push_back(i);
     }
@@ -206,7 +206,12 @@ void World::Cancel(const RoundId& round, int at) {
   const Cancellation valid = SignCancellation(cluster_.client(), roster().cluster_id(), round);
   if (!honest(at)) return OnFrame(at, (at + 1) % plan_.n, CancellationFrame(round, valid));
   Node& node = *nodes_[static_cast<size_t>(at)];
-  if (node.up()) node.Push({input::Cancel{round, valid.signature, kCancelTicket}});
+  if (node.up()) node.Push({input::Cancel{round, valid.signature, kOtherTicket}});
+}
+
+void World::Delete(int node, const RoundId& round, int64_t expiry_unix_ms) {
+  deleted_.insert(round);
+  nodes_[static_cast<size_t>(node)]->Push({input::Delete{{{round, expiry_unix_ms}}, kOtherTicket}});
 }
 
 void World::OnCalled(Node& node, const RoundId& round) {
@@ -346,7 +351,7 @@ void World::OnPublish(Node& node, const action::Publish& publish) {
 }
 
 void World::OnSubmitted(Node& node, const action::Submitted& submitted) {
-  if (submitted.ticket == kCancelTicket) return;
+  if (submitted.ticket == kOtherTicket) return;
   unanswered_.erase(submitted.ticket);
   Tell([&](Observer& o) { o.OnSubmitted(node, submitted.result); });
 }

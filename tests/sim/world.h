@@ -2,6 +2,7 @@
 // thread; the same plan gives the same run, whatever the compiler.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -29,6 +30,10 @@ class World final : private Node::Outside, private Network::Receiver {
   void Watch(Observer& observer) { observers_.push_back(&observer); }
   // To the end: every round that began is a record everywhere, or the time for that is over.
   void Run();
+  // For an observer that acts in the run.
+  void In(int64_t ms, std::function<void()> step) { scheduler_.In(ms, std::move(step)); }
+  // From then on, no node needs the round's record. REQUIRES: honest(node).
+  void Delete(int node, const RoundId& round, int64_t expiry_unix_ms);
 
   const Plan& plan() const { return plan_; }
   const Cluster& cluster() const { return cluster_; }
@@ -99,7 +104,7 @@ class World final : private Node::Outside, private Network::Receiver {
   std::vector<int> stopped_;              // by node: faults that keep it down
   std::map<int, std::unique_ptr<MemStore>> copies_;
   std::vector<Observer*> observers_;
-  std::set<RoundId> rounds_, cancelled_;
+  std::set<RoundId> rounds_, cancelled_, deleted_;
   std::set<std::pair<RoundId, int>> known_;     // rounds that a node published, on this disk
   std::map<RoundId, Question> questions_;
   std::set<std::pair<int, RoundId>> recorded_;  // held by that node at some time, on this disk
