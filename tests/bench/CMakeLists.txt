@@ -10,7 +10,7 @@ set_tests_properties(e2e_bench PROPERTIES
   LABELS bench TIMEOUT 600
   ENVIRONMENT "DECENTD_BENCH=$<TARGET_FILE:decentd_bench>;DECENTD_BIN=$<TARGET_FILE_DIR:decentd>;PYTHONDONTWRITEBYTECODE=1")
 add_test(NAME bench_members COMMAND decentd_bench_members --rounds 100
-         --max-seconds 60 --max-search-seconds 60 --max-delay 100)
+         --max-seconds 60 --max-search-seconds 60 --max-delay 100 --max-deletion 100)
 add_test(NAME bench_audit COMMAND decentd_bench_audit --rounds 100 --max-seconds 300)
 set_tests_properties(bench_members bench_audit PROPERTIES LABELS bench TIMEOUT 600)
 decentd_release_tests(e2e_bench bench_members bench_audit)

@@ -15,7 +15,7 @@ if(DECENTD_BUILD_BENCH)
   target_link_libraries(decentd_bench PRIVATE decentctl_online http tool_cluster)
   # Without --bin, the benchmark uses the daemon of the same build.
   add_dependencies(decentd_bench decentd)
-  add_executable(decentd_bench_members council.cc delay.cc faulty.cc load.cc members_main.cc)
+  add_executable(decentd_bench_members council.cc delay.cc deletion.cc faulty.cc load.cc members_main.cc)
   target_link_libraries(decentd_bench_members PRIVATE runtime tool_cluster CLI11::CLI11 absl::str_format)
   add_dependencies(decentd_bench_members decentd)
   add_executable(decentd_bench_audit audit_main.cc council.cc delay.cc faulty.cc)

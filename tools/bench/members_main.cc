@@ -1,4 +1,5 @@
-// decentd_bench_members: measures GET /v1/members and the search with many stored rounds.
+// decentd_bench_members: measures GET /v1/members, lists, the search and a deletion with many
+// stored rounds.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -20,6 +21,7 @@
 #include "storage/rocksdb_store.h"
 #include "tests/proof/members_rounds.h"
 #include "tools/bench/council.h"
+#include "tools/bench/deletion.h"
 #include "tools/bench/load.h"
 #include "tools/decentctl/cluster/find_program.h"
 
@@ -29,7 +31,7 @@ namespace {
 struct MembersOptions {
   uint64_t rounds = 100'000;
   int nodes = 4;
-  double max_seconds = 1, max_search_seconds = 2, max_delay = 1.1;
+  double max_seconds = 1, max_search_seconds = 2, max_delay = 1.1, max_deletion = 2;
   std::string directory, bin;
 };
 
@@ -157,6 +159,15 @@ absl::StatusOr<double> CpuOfList(const CouncilClient& client, const DaemonProces
   return node.CpuSeconds() - before;
 }
 
+// The page that `decentctl rounds ls` shows by default.
+absl::StatusOr<double> TimeFirstPages(const CouncilClient& client) {
+  const absl::Time start = absl::Now();
+  for (int i = 0; i < 1000; ++i) {
+    if (const auto found = client.FindRounds({.fold = true}); !found.ok()) return found.status();
+  }
+  return SecondsSince(start);
+}
+
 // Only the oldest round matches, so the node reads all of them.
 absl::StatusOr<double> TimeSearch(const CouncilClient& client) {
   const absl::Time start = absl::Now();
@@ -198,6 +209,23 @@ absl::Status MeasureSearch(LocalCouncil& council, const MembersOptions& options)
   PrintMeasure("ratio of both", delay);
   if (slowest <= options.max_search_seconds && delay <= options.max_delay) return absl::OkStatus();
   return absl::DeadlineExceededError("the search exceeds --max-search-seconds or --max-delay");
+}
+
+absl::Status PrintDeletion(LocalCouncil& council, const std::string& data,
+                           const MembersOptions& options) {
+  const auto found = council.clients().front()->FindRounds({.search = "МОСКВА"});
+  if (!found.ok()) return found.status();
+  const absl::StatusOr<DeletionTimes> times =
+      MeasureDeletion(council, data, found->rounds.at(0).id);
+  if (!times.ok()) return times.status();
+  const double ratio = times->deletion / (times->scan + times->compaction);
+  PrintMeasure("scan of all proofs", times->scan);
+  PrintMeasure("compaction", times->compaction);
+  PrintMeasure("deletion of the oldest conversation", times->deletion);
+  PrintMeasure("its ratio to both", ratio);
+  PrintMeasure("slowest round during the deletion", times->slowest_round);
+  if (ratio <= options.max_deletion) return absl::OkStatus();
+  return absl::DeadlineExceededError("the deletion exceeds --max-deletion");
 }
 
 absl::Status MeasureMembers(const MembersOptions& options) {
@@ -245,12 +273,17 @@ absl::Status MeasureMembers(const MembersOptions& options) {
   const absl::StatusOr<double> listing = CpuOfList(client, *second, options.rounds);
   if (!listing.ok()) return listing.status();
   PrintMeasure("CPU of the node for the first list of all rounds", *listing);
+  const absl::StatusOr<double> pages = TimeFirstPages(client);
+  if (!pages.ok()) return pages.status();
+  PrintMeasure("1,000 lists of the newest rounds", *pages);
   std::vector<DaemonProcess> running;
   running.push_back(*std::move(second));
   for (DaemonProcess& peer : std::span(council->daemons()).subspan(1))
     running.push_back(std::move(peer));
   council->daemons().swap(running);
-  if (absl::Status status = MeasureSearch(*council, options); !status.ok()) return status;
+  absl::Status status = MeasureSearch(*council, options);
+  status.Update(PrintDeletion(*council, folder + "/data", options));
+  if (!status.ok()) return status;
   if (std::max(seconds.back(), *while_counting) <= options.max_seconds) return absl::OkStatus();
   return absl::DeadlineExceededError(
       Concat("a reply needed more than ", options.max_seconds, " s"));
@@ -262,13 +295,15 @@ absl::Status MeasureMembers(const MembersOptions& options) {
 int main(int argc, char** argv) {
   decentd::bench::MembersOptions options;
   CLI::App app(
-      "Measures GET /v1/members and the search. Exit status 1: an error, or a reply was too slow.");
+      "Measures GET /v1/members, lists, the search and a deletion. Exit status 1: an error, or a "
+      "reply was too slow.");
   app.add_option("--rounds", options.rounds, "Stored rounds")
       ->check(CLI::Range(uint64_t{1}, decentd::Retention{}.rounds));
   app.add_option("--nodes", options.nodes, "Members of each round")->check(CLI::Range(4, 128));
   app.add_option("--max-seconds", options.max_seconds, "The limit for each reply");
   app.add_option("--max-search-seconds", options.max_search_seconds, "The limit for each search");
   app.add_option("--max-delay", options.max_delay, "The limit for the ratio of the rounds' times");
+  app.add_option("--max-deletion", options.max_deletion, "The limit for the deletion's ratio");
   app.add_option("--dir", options.directory, "The parent of the temporary folder");
   app.add_option("--bin", options.bin, "The folder of decentd");
   CLI11_PARSE(app, argc, argv);
