@@ -15,6 +15,7 @@
 #include "tools/decentctl/asking/question_input.h"
 #include "tools/decentctl/chat/typed_text.h"
 #include "tools/decentctl/hook/review.h"
+#include "tools/decentctl/review/review.h"
 
 namespace decentd::front_ends_test {
 namespace {
@@ -122,6 +123,30 @@ TEST_F(FrontEnds, TheHookHoldsACallAfterEachKindOfFailure) {
   EXPECT_EQ(rule().kind, hook::Ruling::Kind::kPass);
   EXPECT_TRUE(client.requests.back().judge_harm);
   EXPECT_EQ(client.requests.back().receivers().value().members, judges);
+}
+
+TEST_F(FrontEnds, AReviewAsksItsClientWithoutATerminal) {
+  review::Options asked;
+  asked.config = options.config;
+  asked.members = {"node-1", "node-2"};
+  asked.selection = {.range = "-",
+                     .folder = Path(""),
+                     .input = "--- a/sum.py\n+++ b/sum.py\n@@ -1 +1 @@\n-a + b\n+a - b\n"};
+  Remarks remarks;
+  const auto run = [&] { return review::Run(Reporter(remarks, Invocation()), asked, &client); };
+  client.end = Failure{Failure::Kind::kInvalidProof, "the cause"};
+  EXPECT_EQ(std::get<ExitCode>(run()), ExitCode::kProofInvalid);
+  EXPECT_THAT(remarks.errors, ::testing::ElementsAre("the cause"));
+  EXPECT_THAT(remarks.warnings, ::testing::Contains("a node's warning"));
+  ASSERT_EQ(client.requests.size(), 1u);
+  EXPECT_EQ(client.requests[0].asked(), asked.members);
+  EXPECT_THAT(client.requests[0].text().back().content, HasSubstr("a - b"));
+
+  client.end = AnswerWithScore(15'000);
+  const auto result = std::get<review::Result>(run());
+  EXPECT_EQ(result.failure, ExitCode::kOk);
+  EXPECT_THAT(result.rounds, ::testing::ElementsAre(std::get<Answered>(client.end).proof));
+  EXPECT_THAT(result.read, ::testing::ElementsAre("sum.py"));
 }
 
 TEST_F(FrontEnds, AnAnswerIsStoredOnlyWhileItsQuestionIsTheLast) {

@@ -250,7 +250,7 @@ class McpToolCall {
     options.members = Texts("members");
     options.on_round = call_.on_round;
     options.cancels = call_.cancels;
-    const auto ran = review::Run(reporter_, options);
+    const auto ran = review::Run(reporter_, options, client_);
     const auto* found = std::get_if<review::Result>(&ran);
     if (found == nullptr) return ToolResult(remarks_.Text(), true);
     Json summary = review::AsJson(*found, /*with_texts=*/false);

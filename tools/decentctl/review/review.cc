@@ -215,7 +215,8 @@ Dismissals DismissalsIn(const absl::StatusOr<Git>& git) {
   return Dismissals(RepositoryOrFolder(git));
 }
 
-std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& options) {
+std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& options,
+                                   Client* client) {
   absl::StatusOr<Git> git = Git::Open(options.selection.folder);
   absl::StatusOr<Change> change = ReadChange(reporter, options, git);
   if (!change.ok()) {
@@ -238,7 +239,8 @@ std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& opti
       ChooseReceivers(*git, options, options.members, OtherMembers::kStay).IgnoreError();
     return result;
   }
-  const auto asked = AskCouncil(reporter, options, ClonesOf(options, git), division, result);
+  const auto asked =
+      AskCouncil(reporter, options, client, ClonesOf(options, git), division, result);
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
   if (result.refused) return result;
   const bool is_text = options.format == "text" && !options.json;

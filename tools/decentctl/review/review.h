@@ -64,7 +64,9 @@ struct Result {
 };
 
 // An exit status if no round has ended: after an error, which goes to the reporter, or --estimate.
-std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& options);
+// `client`: in place of that of the options' nodes.
+std::variant<Result, ExitCode> Run(const Reporter& reporter, const Options& options,
+                                   Client* client = nullptr);
 
 // Those of the repository in this folder, or else of the folder itself.
 Dismissals DismissalsIn(const absl::StatusOr<Git>& git);

@@ -455,7 +455,7 @@ bool ExceedsContext(const CheckedBundle& proof) {
 }
 
 std::variant<std::vector<Task>, ExitCode> AskCouncil(const Reporter& reporter,
-                                                     const Options& options,
+                                                     const Options& options, Client* client,
                                                      const std::vector<Git>& clones,
                                                      const Division& division, Result& result) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
@@ -484,8 +484,9 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Reporter& reporter,
   if (result.refused) return std::vector<Task>();
   Step step = Inquiry(std::move(request), roster).First();
   step.acted_on = !options.fail_on.empty();
-  NodesClient client = ClientOf(options, *setup);
-  ReviewSession session(reporter, options, *setup, client, std::move(step), division, result);
+  std::optional<NodesClient> own_client;
+  if (client == nullptr) client = &own_client.emplace(ClientOf(options, *setup));
+  ReviewSession session(reporter, options, *setup, *client, std::move(step), division, result);
   if (const std::optional<ExitCode> ended = session.Plan()) return *ended;
   for (size_t i = 0; i < clones.size(); ++i) {
     const absl::Status stored = StoreReceivers(clones[i], admitted.lasting[i]);

@@ -14,9 +14,9 @@ bool ExceedsContext(const CheckedBundle& proof);
 
 // Each piece is in one task. After a failure, some tasks have no proof. Sets the result's bill,
 // failure and numbers of parts. An exit status: after --estimate, or an error before the first
-// part. `clones`: those whose receivers count.
+// part. `clones`: those whose receivers count. `client`: as for Run.
 std::variant<std::vector<Task>, ExitCode> AskCouncil(const Reporter& reporter,
-                                                     const Options& options,
+                                                     const Options& options, Client* client,
                                                      const std::vector<Git>& clones,
                                                      const Division& division, Result& result);
 
