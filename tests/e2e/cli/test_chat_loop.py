@@ -96,12 +96,12 @@ class Loop(unittest.TestCase):
         chat.enter("/check")
         chat.enter("Dose?")
         self.asked()
-        for keys, members in ("n\r", set()), (CTRL_C, set()), ("y\r", EVERYBODY):
+        for keys in "n\r", CTRL_C, CTRL_D, "y\r":
             chat.type("/check\r")
             self.assertRegex(chat.await_text(r"\[y/N\]"), "(?s)gpt.*qwen")
             chat.type(keys)
-            chat.await_prompt()
-            self.assertEqual(self.asked(), members)
+            self.assertRegex(chat.await_prompt(), r"^ ?(n|y|\^C)?\n", "the reply ends its line")
+            self.assertEqual(self.asked(), EVERYBODY if keys == "y\r" else set())
         chat.enter("Fix that")
         self.assertEqual((self.asked(), len(self.heard())), ({0}, 5))
         self.assertNotIn("[y/N]", chat.enter("/check"))

@@ -62,7 +62,9 @@ std::optional<bool> Context::Confirms(std::string_view question) const {
     return false;
   }
   std::string reply;
-  std::getline(keyboard.is_open() ? keyboard : in, reply);
+  if (std::getline(keyboard.is_open() ? keyboard : in, reply).eof()) {
+    err << std::endl;  // a terminal does not echo Ctrl-D
+  }
   reply = LowerCase(Trim(reply));
   return reply == "y" || reply == "yes";
 }
