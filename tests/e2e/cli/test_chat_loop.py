@@ -6,7 +6,7 @@ import types
 import unittest
 
 from chat_terminal import ChatTerminal, pasted
-from exit_statuses import NOT_FOUND, OK, USAGE
+from exit_statuses import NOT_FOUND, OK, TIMED_OUT, USAGE
 from fake_model import ANSWER, JUDGE, text_of
 from up_home import Home
 
@@ -90,6 +90,19 @@ class Loop(unittest.TestCase):
             chat.enter("Instead")
             self.assertEqual((chat.prompt, self.heard()[::2]), ("gpt", [*questions, "Instead"]))
         self.assertEqual(self.asked(), {1})
+
+    def test_an_id_waits_for_its_running_round(self):
+        self.models.hold(0, ANSWER)
+        named = self.home.run("ask", "-m", "llama", "--detach", "Slow").stdout.strip()
+        self.models.wait_for_held(0, ANSWER)
+        words = "ask", "--continue-from", named, "More"
+        self.home.run(*words, "--timeout", "300ms", expect=TIMED_OUT)
+        command = [self.home.decentctl, *words]
+        asking = self.enterContext(ChatTerminal(command, self.home.variables, self.home.path))
+        asking.await_text(r"\S.*\n")
+        self.models.release()
+        self.assertEqual(asking.finish().status, OK)
+        self.assertEqual(self.heard(), ["Slow", self.models.answer_of(0), "More"])
 
     def test_a_check_needs_one_consent_for_further_readers(self):
         chat = self.chat("-m", "llama")

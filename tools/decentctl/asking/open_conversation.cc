@@ -17,7 +17,7 @@ namespace {
 
 // OK if a node has the proof. NOT_FOUND if the nodes that reply have lost or abandoned the round.
 absl::Status AwaitProof(const Context& context, const OnlineSetup& setup, const RoundId& round,
-                        absl::Time deadline) {
+                        absl::Time deadline, std::string_view question) {
   absl::Status problem;
   bool lost = false, announced = false;
   for (const auto& client : setup.clients) {
@@ -27,7 +27,7 @@ absl::Status AwaitProof(const Context& context, const OnlineSetup& setup, const 
     }
     if (summary.ok() && summary->state == RoundSummary::State::kRunning &&
         !std::exchange(announced, true)) {
-      context.err << "Waiting for the answer to your last question." << std::endl;
+      context.err << "Waiting for the answer to " << question << "." << std::endl;
     }
     bool certified = false;
     const absl::Status status = client->Watch(round, 0, deadline, [&](const RoundEvent& event) {
@@ -48,7 +48,7 @@ ExitCode CatchUp(Asking& asking, ConversationFile& file) {
   OnlineSetup& setup = asking.setup;
   PutSilentNodesLast(setup);
   const RoundId& round = file.round.value();
-  const absl::Status ended = AwaitProof(context, setup, round, asking.deadline);
+  const absl::Status ended = AwaitProof(context, setup, round, asking.deadline, "your last question");
   if (absl::IsNotFound(ended)) return ExitCode::kOk;
   if (absl::IsDeadlineExceeded(ended)) {
     return context.Fail(ExitCode::kTimedOut,
@@ -110,7 +110,14 @@ std::variant<SharedProof, ExitCode> FetchRoundOfFlag(Asking& asking, const char*
                          Concat(flag, " needs the id that stands below an answer"));
   }
   PutSilentNodesLast(asking.setup);
-  const OrFailure<Answered> fetched = FetchNamedRound(reporter, asking.setup, asking.client, id);
+  OrFailure<Answered> fetched = FetchNamedRound(reporter, asking.setup, asking.client, id);
+  const auto* open = std::get_if<Failure>(&fetched);
+  if (open != nullptr && open->kind == Failure::Kind::kUnfinished) {
+    const RoundId round = open->state.value().id;
+    // If the round has no proof after the wait, the second fetch reports its state.
+    AwaitProof(asking.context, asking.setup, round, asking.deadline, "that question").IgnoreError();
+    fetched = FetchNamedRound(reporter, asking.setup, asking.client, round.Hex());
+  }
   if (const auto* failure = std::get_if<Failure>(&fetched)) return reporter.Fail(*failure);
   return std::get<Answered>(fetched).proof;
 }

@@ -19,6 +19,7 @@ std::optional<ExitCode> RefuseOtherCouncil(const Context& context, const LastCon
 ConversationOrExit OpenLastConversation(Asking& asking);
 
 // The proof of an id that the user has given to `flag`. Rejects "last", the round of any client.
+// Waits for a round that is still running.
 std::variant<SharedProof, ExitCode> FetchRoundOfFlag(Asking& asking, const char* flag,
                                                      const std::string& id);
 
