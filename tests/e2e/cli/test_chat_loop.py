@@ -6,7 +6,7 @@ import types
 import unittest
 
 from chat_terminal import ChatTerminal, pasted
-from exit_statuses import NOT_FOUND, OK, TIMED_OUT, USAGE
+from exit_statuses import ERROR, NOT_FOUND, OK, TIMED_OUT, USAGE
 from fake_model import ANSWER, JUDGE, text_of
 from up_home import Home
 
@@ -81,6 +81,8 @@ class Loop(unittest.TestCase):
         ended = chat.finish()
         self.assertEqual(ended.status, OK)
         named = re.search(r"decentctl chat (\w+)", ended.raw)[1]
+        refused = self.home.run("ask", "-c", "Three", expect=ERROR).stderr
+        self.assertRegex(refused, r'(?s)llama.*qwen.*"One".*decentctl ask -c -m gpt Three')
         self.home.run("ask", "-c", "-m", "gpt", "Three")
         self.assertEqual(self.heard()[::2], ["One", "Two", "Three"])
         for words, last, questions in ("-c", "Three", ["One", "Two"]), (named, "Two", ["One"]):

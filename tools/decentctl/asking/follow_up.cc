@@ -81,12 +81,13 @@ std::optional<ExitCode> RefuseWiderCommand(const Asking& asking, const NewQuery&
   if (!advised.Address(roster).ok() || LacksRole(*roster, advised)) return std::nullopt;
   const MemberList left = AudienceOf(*roster, advised).members;
   const std::string flag = "-m " + up::ShellWord(ModelFlagFor(*roster, left));
+  const MemberNames names(roster);
   return asking.context.Fail(
       ExitCode::kError,
-      Concat(
-          "only ", MemberNames(roster).List(NamesIn(left)), left.size() == 1 ? " has" : " have",
-          " read \"", TitleOf(query.text()), "\", but without -m a question goes to all members",
-          "\n  No model was asked. To continue, run: ", asking.context.invocation.Retyped(flag)));
+      Concat("without -m, ", names.List(NamesIn(query.WithoutConsent(*roster))),
+             " would also read your question and the whole conversation \"", TitleOf(query.text()),
+             "\"\n  No model was asked. To continue with only ", names.List(NamesIn(left)),
+             ", run: ", asking.context.invocation.Retyped(flag)));
 }
 
 // For a follow-up that goes to the members of its conversation.
