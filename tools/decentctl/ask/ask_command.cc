@@ -327,8 +327,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_option_function<std::string>(
          "--merge-from", [options](const std::string& id) { options->merge_from = id; },
          "Revise this round's answer: its members read the usable answers and the judges' reasons, "
-         "and "
-         "answer again")
+         "and answer again. It reads no pipe")
       ->type_name("ID");
   ask->add_option("--accept")
       ->description(
