@@ -35,9 +35,10 @@ class Loop(unittest.TestCase):
         self.models.requests.clear()
         self.addCleanup(self.models.release)
 
-    def chat(self, *words, **variables):
+    def chat(self, *words, columns=80, **variables):
         command = [self.home.decentctl, "chat", "--wait-for-all", *words]
-        terminal = ChatTerminal(command, self.home.variables | variables, self.home.path, rows=24)
+        variables = self.home.variables | variables
+        terminal = ChatTerminal(command, variables, self.home.path, rows=24, columns=columns)
         self.enterContext(terminal).opening = terminal.await_prompt()
         return terminal
 
@@ -142,6 +143,18 @@ class Loop(unittest.TestCase):
         self.assertEqual(self.asked(), set())
         chat.enter(" /etc/passwd is what?")
         self.assertEqual(self.heard(), [" /etc/passwd is what?"])
+
+    def test_an_error_fits_the_window_and_names_no_option(self):
+        (self.home.path / "old.txt").write_bytes("Grüße".encode("latin-1"))
+        chat = self.chat("-m", "llama", columns=40)
+        chat.enter("One")
+        for line in "/model nobody", "/check decent-merge", "/explain 7", "/file old.txt", "/new a":
+            rows = chat.enter(line).splitlines()[1:-1]
+            self.assertIn(max(map(len, rows)), range(1, 40), rows)
+            self.assertNotRegex(" ".join(rows), "decentctl|--")
+        command = [self.home.decentctl, "chat", "-m", "nobody"]
+        with ChatTerminal(command, self.home.variables, self.home.path) as wrong:
+            self.assertIn("--model", wrong.finish().text)
 
     def test_tab_completes_commands_models_and_paths(self):
         (self.home.path / "my notes").mkdir()

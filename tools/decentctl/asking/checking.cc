@@ -37,7 +37,7 @@ ExitCode CheckOptionsOfCheck(const Asking& asking, const InquiryRequest& request
   }
   if (request.committee == 0 && request.policy.empty()) return ExitCode::kOk;
   return RejectCheck(asking.context, ExitCode::kUsage,
-                     "--model must be decent, or decent:NAME,NAME");
+                     "a check has no mode or committee; choose decent, or members by their names");
 }
 
 std::string AdviceWithoutConsent(Naming naming) {
@@ -74,7 +74,7 @@ bool SaveChecked(const Asking& asking, const EarlierConversation& checked) {
   const absl::Status saved = asking.last.Amend(checked);
   if (asking.display.in_chat && absl::IsAborted(saved)) return true;
   if (!saved.ok())
-    asking.context.Warn("cannot store the check for --continue: " + MessageOf(saved));
+    asking.context.Warn("cannot store the check for later commands: " + MessageOf(saved));
   return saved.ok() || asking.display.in_chat;
 }
 

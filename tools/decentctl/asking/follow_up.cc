@@ -107,16 +107,17 @@ absl::Status KeepReceivers(const Asking& asking, const EarlierConversation& earl
                                                                QuestionOfConsent(query)));
   if (is_admitted) query.Consent(Choice::All());
   if (absl::Status addressed = query.Address(&*setup.roster); !addressed.ok()) return addressed;
+  const char* ask_all = asking.display.in_chat ? "use /model council" : "add -m decent";
   if (LacksRole(*setup.roster, query)) {
     const std::optional<Phase> empty = EmptyPanelOf(*setup.roster, query);
     return InvalidArgument("no member of this conversation ",
                            empty == Phase::kAnswer ? "answers" : "judges",
-                           " now; to send it also to ", further, ", add -m decent");
+                           " now; to send it also to ", further, ", ", ask_all);
   }
   if (!is_new || is_admitted) return absl::OkStatus();
   const std::string news = "this conversation leaves out the new " + further;
   if (const absl::Status valid = CheckChoice(*setup.roster, query); !valid.ok()) {
-    return InvalidArgument(news, ", but ", MessageOf(valid), ". To ask all, add -m decent");
+    return InvalidArgument(news, ", but ", MessageOf(valid), ". To ask all, ", ask_all);
   }
   asking.context.Warn(
       Concat(news, "; to ask all members, use ",

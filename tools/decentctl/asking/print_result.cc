@@ -29,6 +29,10 @@ Screen ScreenOfErrors(const Context& context) {
 // They can quote members, so each further row has a margin.
 void PrintWarnings(const Context& context, const std::vector<std::string>& warnings) {
   for (const std::string& warning : warnings) {
+    if (context.invocation.in_loop()) {
+      context.Warn(warning);
+      continue;
+    }
     const std::string line = "decentctl: warning: " + context.invocation.WithFlagsInAdvice(warning);
     context.err << ScreenOfErrors(context).Indented(line).substr(2);
   }

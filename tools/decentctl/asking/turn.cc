@@ -22,7 +22,7 @@ LastConversation BeginTurn(const Asking& asking, const PlannedTurn& turn) {
   const absl::Status begun = last.Begin(is_stored ? turn.before : StoredTurns());
   if (!is_stored) return {};
   if (!begun.ok())
-    asking.context.Warn("--continue will not know this question: " + MessageOf(begun));
+    asking.context.Warn("cannot store this question for later commands: " + MessageOf(begun));
   return last;
 }
 
@@ -30,7 +30,7 @@ LastConversation BeginTurn(const Asking& asking, const PlannedTurn& turn) {
 bool StoreTurns(const Context& context, const LastConversation& last, const StoredTurns& turns) {
   const absl::Status saved = last.Store(turns);
   if (!saved.ok() && !absl::IsAborted(saved)) {
-    context.Warn("--continue will not know this turn: " + MessageOf(saved));
+    context.Warn("cannot store this turn for later commands: " + MessageOf(saved));
   }
   return saved.ok();
 }

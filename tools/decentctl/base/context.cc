@@ -5,18 +5,42 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "node/base/text/text.h"
 #include "tools/decentctl/base/terminal_text.h"
 
 namespace decentd {
+namespace {
+
+// A path keeps its spelling, and a command at the end gets no full stop.
+std::string AsSentence(std::string_view line) {
+  std::string text(Trim(line));
+  if (text.empty()) return text;
+  const bool begins_with_word = std::ranges::all_of(Split(text, ' ').front(), absl::ascii_islower);
+  if (begins_with_word) text.front() = absl::ascii_toupper(text.front());
+  const bool has_end = ContainsAny(".?!", {text.substr(text.size() - 1)});
+  return has_end || ContainsAny(text, {" decentctl "}) ? text : text + ".";
+}
+
+// A message can quote members, so each further row has a margin.
+std::string MessageInLoop(std::string_view message) {
+  // The user has typed the value without the name of its option.
+  if (message.starts_with("--")) message.remove_prefix(message.find(' ') + 1);
+  std::string sentences;
+  for (const std::string_view line : Split(message, '\n')) Append(sentences, AsSentence(line), "\n");
+  return std::string(Trim(Screen::Of(STDERR_FILENO).Indented(sentences)));
+}
+
+}  // namespace
 
 ExitCode Context::Fail(ExitCode code, std::string_view message) const {
   out.flush();  // keeps the order of both streams on a terminal
   const std::string text = invocation.WithFlagsInAdvice(message);
-  err << "decentctl: error: " << text << std::endl;
+  err << (invocation.in_loop() ? MessageInLoop(text) : "decentctl: error: " + text) << std::endl;
   if (errors != nullptr) Append(*errors, text, "\n");
   return code;
 }
@@ -37,7 +61,9 @@ ExitCode Context::Fail(const absl::Status& status) const {
 }
 
 void Context::Warn(std::string_view message) const {
-  err << "decentctl: warning: " << invocation.WithFlagsInAdvice(message) << std::endl;
+  const std::string text = invocation.WithFlagsInAdvice(message);
+  err << (invocation.in_loop() ? MessageInLoop("Warning: " + text) : "decentctl: warning: " + text)
+      << std::endl;
 }
 
 std::optional<bool> Context::Confirms(std::string_view question) const {

@@ -29,7 +29,7 @@ struct Context {
   std::string* errors = nullptr;  // if set, Fail adds a line with each message
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
-  // failed, and what to do.
+  // failed, and what to do. In a loop of commands, this and Warn write wrapped sentences.
   ExitCode Fail(ExitCode code, std::string_view message) const;
   ExitCode Fail(ExitCode code, const absl::Status& status) const;
   // With ExitCodeOfLocalError.

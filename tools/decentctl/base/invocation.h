@@ -31,6 +31,9 @@ class Invocation {
     return copy;
   }
 
+  // Whether the user types such commands, and so cannot add an option.
+  bool in_loop() const { return own_ != nullptr; }
+
   // `name`: the last word of a command, such as "ask".
   bool IsCommand(std::string_view name) const;
   bool Has(const char* flag) const { return !ValuesOf(flag).empty(); }

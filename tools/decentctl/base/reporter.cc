@@ -63,10 +63,12 @@ ExitCode Reporter::Fail(const Failure& failure) const {
 ExplainedFailure ExplainFailure(const Failure& failure, const Invocation& invocation) {
   using enum Failure::Kind;
   const std::string reason = PrintableLine(failure.message);
+  const char* time_limit = invocation.in_loop() ? "the time limit" : "--timeout";
   switch (failure.kind) {
     case kInvalidRequest:
       return {ExitCode::kUsage, reason};
     case kOverLimit:
+      if (invocation.in_loop()) return {ExitCode::kRefused, reason};
       return {ExitCode::kRefused, reason + "; --estimate shows the expected costs"};
     case kNoKey:
       return {ExitCode::kConfiguration, reason};
@@ -85,7 +87,7 @@ ExplainedFailure ExplainFailure(const Failure& failure, const Invocation& invoca
     case kGivenUp:
       return {ExitCode::kGivenUp, reason};
     case kTimedOut:
-      return {ExitCode::kTimedOut, Concat("no decision within --timeout; ", reason,
+      return {ExitCode::kTimedOut, Concat("no decision within ", time_limit, "; ", reason,
                                           AdviceOnOpenRound(failure.round, invocation))};
     case kRoundFailed:
     case kCancelled:

@@ -92,7 +92,6 @@ Chat::Chat(const Context& context, ChatOptions options)
     : own_commands_([this](std::string_view words) { return OwnCommandFor(words); }),
       context_(context),
       options_(std::move(options)) {
-  context_.invocation = context.invocation.With(own_commands_);
   context_.errors = nullptr;
 }
 
@@ -151,6 +150,9 @@ ExitCode Chat::Open() {
   for (const std::string& path : options_.files) {
     if (const ExitCode attached = Attach(path); attached != ExitCode::kOk) return attached;
   }
+  // The errors so far were about the command line.
+  context_.invocation = context_.invocation.With(own_commands_);
+  if (options_.encoding == "") options_.encoding.reset();  // so no error advises this option
   return ExitCode::kOk;
 }
 

@@ -88,7 +88,7 @@ class Chat {
   std::optional<std::string> OwnCommandFor(std::string_view words) const;
 
   const Invocation::OwnCommands own_commands_;
-  Context context_;  // advises the chat's own commands
+  Context context_;  // after Open, it advises the chat's own commands
   ChatOptions options_;
   KeyLoader key_;
   std::unique_ptr<Connection> connection_;

@@ -119,7 +119,7 @@ bool RunSlashCommand(Chat& chat, std::string_view line) {
   } else if (name == "/help") {
     PrintSlashHelp(chat.context());
   } else if (command->argument.empty() && !argument.empty()) {
-    chat.context().err << name << " takes no further words, so nothing was done.\n";
+    chat.context().Fail(ExitCode::kUsage, Concat(name, " takes no further words, so nothing was done"));
   } else if (name == "/exit") {
     return false;
   } else {
