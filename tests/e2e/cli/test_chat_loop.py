@@ -123,6 +123,18 @@ class Loop(unittest.TestCase):
         self.assertNotIn("[y/N]", chat.enter("/check"))
         self.assertEqual((chat.prompt, self.asked()), ("llama", EVERYBODY))
 
+    def test_a_revision_without_a_new_answer_keeps_the_findings_of_a_check(self):
+        chat = self.chat()
+        chat.enter("Dose?")
+        chat.enter("/check")
+        self.asked()
+        self.assertNotIn("--", chat.enter("/revise"))
+        self.assertEqual(self.asked(), EVERYBODY)
+        self.home.run("ask", "-c", "-m", "llama", "Stored?")
+        self.assertEqual(len(self.heard()), 5)
+        chat.enter("Kept?")
+        self.assertEqual(len(self.heard()), 5)
+
     def test_a_paste_is_one_message_and_no_command(self):
         chat, tall = self.chat("-m", "llama"), "".join(f"\tline {i} 中文\n" for i in range(1000))
         chat.type(pasted("/exit\nsecond line"))

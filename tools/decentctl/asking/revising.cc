@@ -14,15 +14,17 @@
 namespace decentd {
 namespace {
 
-// A revision belongs to one question, so the conversation goes back to this question.
-void WarnOfLaterTurns(const Context& context, const LastConversation& last, const Query& revised) {
-  const absl::StatusOr<EarlierConversation> present = last.Load();
+// A revision belongs to one question, so the conversation goes back to this question. A chat
+// revises only its last answer.
+void WarnOfLaterTurns(const Asking& asking, const Query& revised) {
+  if (asking.display.in_chat) return;
+  const absl::StatusOr<EarlierConversation> present = asking.last.Load();
   const auto asked = AskedMessages(revised);
-  if (!present.ok() || present->messages().size() <= asked.size() + 1) return;
+  if (!present.ok() || present->WithoutCheck().size() <= asked.size() + 1) return;
   constexpr auto kText = &ChatMessage::content;
   if (std::ranges::mismatch(asked, present->messages(), {}, kText, kText).in1 != asked.end())
     return;
-  context.Warn(Concat("follow-ups will lack the ",
+  asking.context.Warn(Concat("follow-ups will lack the ",
                       FormatCount(present->messages().size() - asked.size() - 1, "message"),
                       " after the revised answer; to return to them, use --continue-from with the "
                       "id of their last answer"));
@@ -56,7 +58,7 @@ ExitCode PrepareRevision(Asking& asking, const std::string& id, PlannedTurn& tur
   const SharedProof& round = std::get<SharedProof>(fetched);
   const absl::Status revised = Revise(round, asking.setup.roster.value(), turn.request);
   if (!revised.ok()) return asking.context.Fail(ExitCode::kUsage, revised);
-  if (turn.history == History::kStored) WarnOfLaterTurns(asking.context, asking.last, round->query);
+  if (turn.history == History::kStored) WarnOfLaterTurns(asking, round->query);
   const std::optional<EarlierConversation> stored = StoredCopyOf(asking.last, round->round);
   turn.before = stored ? stored->turns : StoredTurns{round->bytes};
   if (stored) turn.consented = stored->check.consented;
@@ -76,7 +78,7 @@ std::variant<StoredTurns, ExitCode> AcceptProposal(Asking& asking, const std::st
   }
   StoredTurns turns{EncodeAccepted(second)};
   if (history == History::kStored) {
-    WarnOfLaterTurns(context, asking.last, second.query);
+    WarnOfLaterTurns(asking, second.query);
     const absl::Status saved = asking.last.Replace(turns);
     if (!saved.ok() && !asking.display.in_chat) {
       return context.Fail(ExitCode::kError, "cannot store the proposal: " + MessageOf(saved));

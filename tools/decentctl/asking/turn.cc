@@ -74,9 +74,10 @@ AskedTurn AskTurn(Asking& asking, PlannedTurn turn) {
   const LastConversation last = BeginTurn(asking, turn);
   InquiryRequest& request = turn.request;
   const std::optional<Audience> before = request.receivers();
+  const bool revises = request.revises != nullptr;
   const CostLimits limits = request.cost_limits;
   const bool keeps_stop =
-      !IsCheck(request) && !request.revises && asking.setup.roster && IsRunByPerson(asking.display);
+      !IsCheck(request) && !revises && asking.setup.roster && IsRunByPerson(asking.display);
   std::vector<ChatMessage> text = std::exchange(request.EditText(), {});  // too long for a copy
   const Audience asked = AudienceOfRequest(asking.setup.trusted(), request);
   request.EditText() = std::move(text);
@@ -109,6 +110,8 @@ AskedTurn AskTurn(Asking& asking, PlannedTurn turn) {
   // A follow-up means this question, also if an option has hidden its withheld answer.
   if (seen.delivery.withheld_by_default) seen.delivery = {.reply = seen.delivery.shown()};
   result.turns = TurnsAfter(seen, turn.consented);
+  // The first answer stays, so the findings of its checks stay too.
+  if (result.turns && revises && answered.later) result.turns = turn.before;
   if (result.turns) {
     StoreTurns(context, last, *result.turns);
   } else {

@@ -368,9 +368,13 @@ void Chat::Revise(const std::string& /*words*/) {
   turn.consented = conversation_.value().check.consented;
   const AskedTurn asked = AskTurn(*asking, std::move(turn));
   Show(asked, {.is_revision = true, .is_stored = true});
-  if (asked.turns && asked.turns->answered != conversation_.value().turns.answered) {
-    Advance(DecodeConversation(*asked.turns));
+  if (!asked.turns || asked.turns->answered == conversation_.value().turns.answered) {
+    return Say("The conversation stays as it was.");
   }
+  if (!conversation_.value().check.turns.empty()) {
+    Say("The check was about the earlier answer, so its findings leave the conversation.");
+  }
+  Advance(DecodeConversation(*asked.turns));
 }
 
 void Chat::Accept(const std::string& /*words*/) {
