@@ -57,7 +57,7 @@ class Loop(unittest.TestCase):
         self.assertIn(self.models.answer_of(0), " ".join(shown.split()))
         self.assertIn("Check: /check", shown)
         self.assertEqual((chat.prompt, self.asked()), ("llama", {0}))
-        for words, prompt, members in ("gp", "gpt", {1}), ("qwen,gpt", "gpt,qwen", {1, 2}):
+        for words, prompt, members in ("gp", "gpt", {1}), ("qwen gp\t", "gpt,qwen", {1, 2}):
             self.assertNotIn("[y/N]", chat.enter(f"/model {words}") + chat.enter("More"))
             self.assertEqual((chat.prompt, self.asked()), (prompt, members))
         self.assertIn("llama", chat.enter("/model nobody"))
@@ -122,6 +122,8 @@ class Loop(unittest.TestCase):
         self.assertEqual((self.asked(), len(self.heard())), ({0}, 5))
         self.assertNotIn("[y/N]", chat.enter("/check"))
         self.assertEqual((chat.prompt, self.asked()), ("llama", EVERYBODY))
+        chat.enter("/check gpt, qwen  llama")
+        self.assertEqual(self.asked(), EVERYBODY)
 
     def test_a_revision_without_a_new_answer_keeps_the_findings_of_a_check(self):
         chat = self.chat()

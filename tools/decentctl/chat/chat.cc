@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_split.h"
 #include "node/base/text/text.h"
 #include "node/core/check.h"
 #include "node/questions/report/unconfirmed_answer.h"
@@ -49,6 +50,14 @@ std::vector<std::string> PathsIn(const std::string& words) {
   if (const std::string spaced = Join(paths, " "); paths.empty() || up::Exists(spaced))
     return {spaced};
   return paths;
+}
+
+// Spaces separate names as commas do, unless the words are the name of one model.
+MemberOptions MembersIn(const Roster& roster, const std::string& words) {
+  if (FindWantedMember(roster, words).ok()) return {.model = words};
+  const std::vector<std::string> names =
+      absl::StrSplit(words, absl::ByAnyChar(", \t"), absl::SkipEmpty());
+  return {.model = names.empty() ? words : Join(names, ",")};
 }
 
 void ShowLastTurn(const Context& context, const EarlierConversation& conversation) {
@@ -277,11 +286,11 @@ ExitCode Chat::Pick(const MemberOptions& words) {
 void Chat::PickModel(const std::string& words) {
   if (Connect() == nullptr) return;
   if (!words.empty()) {
-    Pick({.model = words});
+    Pick(MembersIn(roster(), words));
     return;
   }
   Say(Concat("Your next message goes to: ", label_,
-             "\nFor others, add one of these, or several with commas:"));
+             "\nFor others, add one or several of these:"));
   context_.err << Screen::Of(STDERR_FILENO).Indented(Join(ModelWords(roster()), "\n"));
 }
 
@@ -314,7 +323,7 @@ bool Chat::RequireAnswer() const {
 void Chat::Check(const std::string& members) {
   Asking* asking = RequireAnswer() ? Connect() : nullptr;
   if (asking == nullptr) return;
-  const MemberOptions chosen{.model = members};
+  const MemberOptions chosen = MembersIn(roster(), members);
   const absl::StatusOr<Readers> checkers = PickReaders(options_, asking->setup, chosen);
   InquiryRequest request = NewRequest();
   const absl::Status known =

@@ -140,7 +140,7 @@ Completions CompleteSlashCommand(const Roster& roster, std::string_view line) {
       line.substr(std::min(line.find_first_not_of(' ', space), line.size()));
   if (name == "/file") return PathsThatBeginWith(argument);
   if (name != "/model" && name != "/check") return {};
-  return WordsThatBeginWith(argument.substr(argument.rfind(',') + 1), ModelWords(roster), "");
+  return WordsThatBeginWith(argument.substr(argument.find_last_of(", ") + 1), ModelWords(roster), "");
 }
 
 }  // namespace decentd::chat
