@@ -136,6 +136,7 @@ class Loop(unittest.TestCase):
         self.assertEqual(len(self.heard()), 5)
         chat.enter("Kept?")
         self.assertEqual(len(self.heard()), 5)
+        self.assertEqual(["check" in chat.enter("/undo") for _ in range(3)], [False, True, False])
 
     def test_a_paste_is_one_message_and_no_command(self):
         chat, tall = self.chat("-m", "llama"), "".join(f"\tline {i} 中文\n" for i in range(1000))

@@ -26,7 +26,8 @@ namespace decentd::chat {
 namespace {
 
 constexpr Display kChatDisplay{.in_chat = true};
-constexpr size_t kMaxUndoneStates = 20;  // each has the whole conversation
+constexpr size_t kMaxChanges = 20;  // each has the whole conversation
+constexpr char kMessageChange[] = "your last message", kCheckChange[] = "the check";
 constexpr size_t kDigitsOfId = 8;
 
 std::string ShortId(const RoundId& round) { return round.Hex().substr(0, kDigitsOfId); }
@@ -199,10 +200,10 @@ void Chat::SetConversation(std::optional<EarlierConversation> conversation) {
   label_ = PrintableLine(LabelOf(roster(), readers_.mode, NextReaders()));
 }
 
-void Chat::Advance(std::optional<EarlierConversation> next) {
+void Chat::Advance(const char* change, std::optional<EarlierConversation> next) {
   Require(next.has_value(), "the turns that this program has encoded can be decoded");
-  undone_.push_back(conversation_ ? conversation_->turns : StoredTurns());
-  if (undone_.size() > kMaxUndoneStates) undone_.pop_front();
+  changes_.push_back({change, conversation_ ? conversation_->turns : StoredTurns()});
+  if (changes_.size() > kMaxChanges) changes_.pop_front();
   SetConversation(std::move(next));
 }
 
@@ -262,7 +263,7 @@ bool Chat::Send(std::string text) {
   Show(asked, {.is_stored = true});
   if (!asked.turns) return false;
   files_.clear();
-  Advance(DecodeConversation(*asked.turns));
+  Advance(kMessageChange, DecodeConversation(*asked.turns));
   return true;
 }
 
@@ -340,7 +341,7 @@ void Chat::Check(const std::string& members) {
     amended = AddFindings(*asking, checked, Naming::kShown, *answered);
   }
   Show(asked, {.repair = amended ? "ask -c" : ""});
-  if (amended) Advance(std::move(amended));
+  if (amended) Advance(kCheckChange, std::move(amended));
 }
 
 void Chat::Explain(const std::string& words) {
@@ -383,7 +384,7 @@ void Chat::Revise(const std::string& /*words*/) {
   if (!conversation_.value().check.turns.empty()) {
     Say("The check was about the earlier answer, so its findings leave the conversation.");
   }
-  Advance(DecodeConversation(*asked.turns));
+  Advance("the revision", DecodeConversation(*asked.turns));
 }
 
 void Chat::Accept(const std::string& /*words*/) {
@@ -394,7 +395,19 @@ void Chat::Accept(const std::string& /*words*/) {
   auto* turns = std::get_if<StoredTurns>(&accepted);
   if (turns == nullptr) return;
   shown_ = std::exchange(proposal_, std::nullopt);
-  Advance(DecodeConversation(std::move(*turns)));
+  Advance("the accepted proposal", DecodeConversation(std::move(*turns)));
+}
+
+std::optional<Chat::Change> Chat::TakeLastChange() {
+  if (!changes_.empty()) {
+    Change last = std::move(changes_.back());
+    changes_.pop_back();
+    return last;
+  }
+  const EarlierConversation& present = conversation_.value();
+  std::optional<StoredTurns> before = WithoutLastTurn(present);
+  if (!before) return std::nullopt;
+  return Change{present.check.turns.empty() ? kMessageChange : kCheckChange, *std::move(before)};
 }
 
 void Chat::Undo(const std::string& /*words*/) {
@@ -403,28 +416,27 @@ void Chat::Undo(const std::string& /*words*/) {
     return files_.pop_back();
   }
   if (!conversation_) return Say("There is nothing to undo.");
-  const std::optional<StoredTurns> earlier =
-      undone_.empty() ? WithoutLastTurn(*conversation_) : std::optional(undone_.back());
-  if (!earlier)
+  const std::optional<Change> change = TakeLastChange();
+  if (!change)
     return Say("Cannot go back further. 'decentctl chat ID' resumes at any earlier answer.");
-  if (!undone_.empty()) undone_.pop_back();
+  const StoredTurns& earlier = change->before;
   const absl::Status stored =
-      options_.no_history ? absl::OkStatus() : connection_->asking.last.Replace(*earlier);
+      options_.no_history ? absl::OkStatus() : connection_->asking.last.Replace(earlier);
   if (!stored.ok() && !absl::IsNotFound(stored)) context_.Warn(MessageOf(stored));
-  SetConversation(earlier->empty() ? std::nullopt : DecodeConversation(*earlier));
+  SetConversation(earlier.empty() ? std::nullopt : DecodeConversation(earlier));
   proposal_.reset();
   shown_ = conversation_ ? conversation_->round : std::nullopt;
-  if (!conversation_) return Say("Undone. The conversation is empty.");
+  if (!conversation_) return Say(Concat("Removed ", change->name, ". The conversation is empty."));
   const auto turns = conversation_->WithoutCheck();
   const auto question = std::ranges::find(turns.rbegin(), turns.rend(), "user", &ChatMessage::role);
-  Say(Concat("Undone. Your last message is now \"",
+  Say(Concat("Removed ", change->name, ". The conversation now ends with the turn \"",
              question == turns.rend() ? "" : TitleOf({*question}), "\"."));
 }
 
 void Chat::BeginAnew(const std::string& /*words*/) {
   Say("This is a new conversation.");
   AdviseToResume();
-  undone_.clear();
+  changes_.clear();
   shown_.reset();
   proposal_.reset();
   readers_.adds_all = false;

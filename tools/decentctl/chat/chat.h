@@ -70,6 +70,11 @@ class Chat {
     std::string path;
     Document document;
   };
+  // One step that /undo can take back.
+  struct Change {
+    const char* name;  // as in "Removed the check"
+    StoredTurns before;
+  };
 
   // Anew for each action, because the roster can change. Null after an error.
   Asking* Connect();
@@ -81,7 +86,9 @@ class Chat {
   // The members that the gate would ask, or none for all of them.
   MemberList NextReaders() const;
   void Show(const AskedTurn& asked, Presentation how);
-  void Advance(std::optional<EarlierConversation> next);
+  void Advance(const char* change, std::optional<EarlierConversation> next);
+  // Removes it from `changes_`. No value if the state before it is unknown.
+  std::optional<Change> TakeLastChange();
   void SetConversation(std::optional<EarlierConversation> conversation);
   bool RequireAnswer() const;
   void Say(const std::string& text) const;
@@ -95,7 +102,7 @@ class Chat {
   Readers readers_;
   std::string label_;
   std::optional<EarlierConversation> conversation_;
-  std::deque<StoredTurns> undone_;   // the earlier states of the conversation; the latest is last
+  std::deque<Change> changes_;       // of the conversation; the latest is last
   std::vector<Attachment> files_;    // for the next message
   std::optional<RoundId> shown_;     // the round of the last summary
   std::optional<RoundId> proposal_;  // the second pass whose proposal that summary has shown
