@@ -89,6 +89,7 @@ class Loop(unittest.TestCase):
         for words, last, questions in ("-c", "Three", ["One", "Two"]), (named, "Two", ["One"]):
             chat = self.chat(words)
             self.assertRegex(chat.opening, f"(?s)> {last}\n.*{self.models.answer_of(1)[:20]}")
+            self.assertNotIn("/undo", chat.opening)
             chat.enter("/undo")
             chat.enter("Instead")
             self.assertEqual((chat.prompt, self.heard()[::2]), ("gpt", [*questions, "Instead"]))
@@ -196,6 +197,7 @@ class Loop(unittest.TestCase):
         chat.type(CTRL_C)
         chat.await_text(r"(?s)Stopped.*council> ")
         self.models.release()
+        self.assertRegex(self.chat("-c").opening, "(?s)Regretted.*/undo")
         chat.enter("Shorter")
         self.assertEqual(self.heard()[-1], "Shorter")
         self.assertEqual(re.findall("Dropped|Regretted", str(self.heard())), ["Regretted"])

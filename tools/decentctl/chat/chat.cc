@@ -77,6 +77,9 @@ void ShowLastTurn(const Context& context, const EarlierConversation& conversatio
   if (turns.back().role == "assistant")
     context.out << AnswerText(turns.back().content, context.screen);
   context.out.flush();
+  if (!conversation.stopped) return;
+  context.err << screen.Indented(
+      "You have stopped this answer. The conversation keeps your message, and /undo removes it.", 0);
 }
 
 }  // namespace
