@@ -2,6 +2,7 @@
 
 import base64
 import re
+import shlex
 import types
 import unittest
 
@@ -81,7 +82,7 @@ class Loop(unittest.TestCase):
         chat.type(CTRL_D)
         ended = chat.finish()
         self.assertEqual(ended.status, OK)
-        named = re.search(r"decentctl chat (\w+)", ended.raw)[1]
+        named = re.search(r"decentctl chat (\w+)\r", ended.raw)[1]
         refused = self.home.run("ask", "-c", "Three", expect=ERROR).stderr
         self.assertRegex(refused, r'(?s)llama.*qwen.*"One".*decentctl ask -c -m gpt Three')
         self.home.run("ask", "-c", "-m", "gpt", "Three")
@@ -93,6 +94,17 @@ class Loop(unittest.TestCase):
             chat.enter("/undo")
             chat.enter("Instead")
             self.assertEqual((chat.prompt, self.heard()[::2]), ("gpt", [*questions, "Instead"]))
+        self.assertEqual(self.asked(), {1})
+
+    def test_the_resuming_command_keeps_a_choice_that_no_turn_has_used(self):
+        chat = self.chat("-m", "gpt")
+        chat.enter("One")
+        for choice in "llama,qwen", "council", "decent-merge":
+            chat.enter(f"/model {choice}")
+            chat.type(CTRL_D)
+            chat = self.chat(*shlex.split(re.search("decentctl chat (.*)", chat.finish().raw)[1]))
+            self.assertEqual(chat.prompt, choice)
+        self.assertRegex(chat.enter("/new"), r"decentctl chat \w+\n")
         self.assertEqual(self.asked(), {1})
 
     def test_an_id_waits_for_its_running_round(self):

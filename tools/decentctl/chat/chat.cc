@@ -187,20 +187,24 @@ ExitCode Chat::Resume(Asking& asking) {
   return ExitCode::kOk;
 }
 
-MemberList Chat::NextReaders() const {
+MemberList Chat::NextReaders(const Readers& readers) const {
   NewQuery query;
   query.SetText(TextOfQuestion("", {}));
-  if (!readers_.ApplyTo(options_, connection_->setup, query).ok() ||
+  if (!readers.ApplyTo(options_, connection_->setup, query).ok() ||
       !query.Address(&roster()).ok()) {
-    return readers_.members;  // Send reports the cause
+    return readers.members;  // Send reports the cause
   }
   return query.asked().empty() ? MemberList() : AudienceOf(roster(), query).members;
+}
+
+std::string Chat::LabelFor(const Readers& readers) const {
+  return PrintableLine(LabelOf(roster(), readers.mode, NextReaders(readers)));
 }
 
 void Chat::SetConversation(std::optional<EarlierConversation> conversation) {
   conversation_ = std::move(conversation);
   if (conversation_) readers_.Follow(roster(), *conversation_);
-  label_ = PrintableLine(LabelOf(roster(), readers_.mode, NextReaders()));
+  label_ = LabelFor(readers_);
 }
 
 void Chat::Advance(const char* change, std::optional<EarlierConversation> next) {
@@ -278,7 +282,7 @@ ExitCode Chat::Pick(const MemberOptions& words) {
   readers_.adds_all &= conversation_.has_value();
   SetConversation(std::move(conversation_));
   if (!conversation_ || (!readers_.adds_all && readers_.members.empty())) return ExitCode::kOk;
-  MemberList asked = NextReaders();
+  MemberList asked = NextReaders(readers_);
   if (asked.empty()) asked = AudienceOf(roster(), {}).members;
   const MemberList further = MembersOutside(asked, conversation_->receivers().members);
   if (further.empty()) return ExitCode::kOk;
@@ -438,7 +442,7 @@ void Chat::Undo(const std::string& /*words*/) {
 
 void Chat::BeginAnew(const std::string& /*words*/) {
   Say("This is a new conversation.");
-  AdviseToResume();
+  PrintResumingCommand("");  // a choice since the last turn is meant for the new conversation
   changes_.clear();
   shown_.reset();
   proposal_.reset();
@@ -448,11 +452,19 @@ void Chat::BeginAnew(const std::string& /*words*/) {
 
 void Chat::AdviseToResume() const {
   if (!conversation_) return;
+  Readers resumed;
+  resumed.Follow(roster(), *conversation_);
+  PrintResumingCommand(LabelFor(resumed) == label_ ? "" : " -m " + up::ShellWord(label_));
+}
+
+void Chat::PrintResumingCommand(const std::string& flags) const {
+  if (!conversation_) return;
   // A stopped message and an accepted proposal are in no proof.
   const std::optional<RoundId>& round = conversation_->round;
   if (!round && (options_.no_history || !connection_->setup.config)) return;
+  const std::string command = round ? "chat " + ShortId(*round) : "chat -c";
   context_.err << "To resume \"" << TitleOf(conversation_->messages()) << "\": "
-               << context_.invocation.Advised(round ? "chat " + ShortId(*round) : "chat -c")
+               << context_.invocation.Advised(command + flags)
                << "\n";
 }
 

@@ -61,7 +61,7 @@ class Chat {
   void Undo(const std::string& words);
   void BeginAnew(const std::string& words);
 
-  // Prints the command that resumes the conversation, if there is one.
+  // Prints the command that resumes the conversation with the present prompt, if there is one.
   void AdviseToResume() const;
 
  private:
@@ -84,7 +84,9 @@ class Chat {
   InquiryRequest NewRequest() const;
   History history() const { return options_.no_history ? History::kWithoutText : History::kStored; }
   // The members that the gate would ask, or none for all of them.
-  MemberList NextReaders() const;
+  MemberList NextReaders(const Readers& readers) const;
+  std::string LabelFor(const Readers& readers) const;
+  void PrintResumingCommand(const std::string& flags) const;
   void Show(const AskedTurn& asked, Presentation how);
   void Advance(const char* change, std::optional<EarlierConversation> next);
   // Removes it from `changes_`. No value if the state before it is unknown.
