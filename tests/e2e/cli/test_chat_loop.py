@@ -145,7 +145,7 @@ class Loop(unittest.TestCase):
         self.asked()
         self.assertNotIn("--", chat.enter("/revise"))
         self.assertEqual(self.asked(), EVERYBODY)
-        self.home.run("ask", "-c", "-m", "llama", "Stored?")
+        self.chat("-c").enter("Stored?")
         self.assertEqual(len(self.heard()), 5)
         chat.enter("Kept?")
         self.assertEqual(len(self.heard()), 5)

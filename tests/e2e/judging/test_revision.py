@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 
+from chat_terminal import ChatTerminal
 from exit_statuses import LOW_CONFIDENCE, REFUSED, USAGE
 from fake_model import ANSWER
 from http_cluster import CHAT, KEY, authorized, error_code, question
@@ -195,6 +196,19 @@ class Proposals(PagesCouncil):
         shown = self.revised()
         self.assertEqual((self.pages(shown), self.advised(shown, "--accept")), ({REVISED}, None))
         self.assertIn(page(REVISED), self.continued())
+
+    def test_a_chat_takes_back_a_revision_and_then_has_its_check_again(self):
+        self.models.find_bug(1, 2)
+        state = {"XDG_STATE_HOME": str(self.cluster.directory / self._testMethodName)}
+        command = [program("decentctl"), "chat", *self.cluster.at()]
+        chat = self.enterContext(ChatTerminal(command, os.environ | state, self.cluster.directory))
+        chat.await_prompt()
+        for line in "Q?", "/check", "/revise":
+            self.assertNotIn("--continue", chat.enter(line))
+        self.assertIn("revision", chat.enter("/undo"))
+        chat.enter("And?")
+        messages = self.models.last_question["messages"]
+        self.assertEqual((len(messages), messages[1]["content"]), (5, page(0)))
 
     def test_a_faulty_member_is_named_and_replaces_nothing(self):
         self.models.forge_repair()

@@ -48,7 +48,8 @@ ExitCode CatchUp(Asking& asking, ConversationFile& file) {
   OnlineSetup& setup = asking.setup;
   PutSilentNodesLast(setup);
   const RoundId& round = file.round.value();
-  const absl::Status ended = AwaitProof(context, setup, round, asking.deadline, "your last question");
+  const absl::Status ended =
+      AwaitProof(context, setup, round, asking.deadline, "your last question");
   if (absl::IsNotFound(ended)) return ExitCode::kOk;
   if (absl::IsDeadlineExceeded(ended)) {
     return context.Fail(ExitCode::kTimedOut,

@@ -24,10 +24,11 @@ void WarnOfLaterTurns(const Asking& asking, const Query& revised) {
   constexpr auto kText = &ChatMessage::content;
   if (std::ranges::mismatch(asked, present->messages(), {}, kText, kText).in1 != asked.end())
     return;
-  asking.context.Warn(Concat("follow-ups will lack the ",
-                      FormatCount(present->messages().size() - asked.size() - 1, "message"),
-                      " after the revised answer; to return to them, use --continue-from with the "
-                      "id of their last answer"));
+  asking.context.Warn(
+      Concat("follow-ups will lack the ",
+             FormatCount(present->messages().size() - asked.size() - 1, "message"),
+             " after the revised answer; to return to them, use --continue-from with the "
+             "id of their last answer"));
 }
 
 void ReportAccepted(const Context& context, const Display& display, const RoundReport& second) {

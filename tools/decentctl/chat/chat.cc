@@ -79,7 +79,8 @@ void ShowLastTurn(const Context& context, const EarlierConversation& conversatio
   context.out.flush();
   if (!conversation.stopped) return;
   context.err << screen.Indented(
-      "You have stopped this answer. The conversation keeps your message, and /undo removes it.", 0);
+      "You have stopped this answer. The conversation keeps your message, and /undo removes it.",
+      0);
 }
 
 }  // namespace
@@ -297,8 +298,7 @@ void Chat::PickModel(const std::string& words) {
     Pick(MembersIn(roster(), words));
     return;
   }
-  Say(Concat("Your next message goes to: ", label_,
-             "\nFor others, add one or several of these:"));
+  Say(Concat("Your next message goes to: ", label_, "\nFor others, add one or several of these:"));
   context_.err << Screen::Of(STDERR_FILENO).Indented(Join(ModelWords(roster()), "\n"));
 }
 
@@ -463,9 +463,8 @@ void Chat::PrintResumingCommand(const std::string& flags) const {
   const std::optional<RoundId>& round = conversation_->round;
   if (!round && (options_.no_history || !connection_->setup.config)) return;
   const std::string command = round ? "chat " + ShortId(*round) : "chat -c";
-  context_.err << "To resume \"" << TitleOf(conversation_->messages()) << "\": "
-               << context_.invocation.Advised(command + flags)
-               << "\n";
+  context_.err << "To resume \"" << TitleOf(conversation_->messages())
+               << "\": " << context_.invocation.Advised(command + flags) << "\n";
 }
 
 }  // namespace decentd::chat

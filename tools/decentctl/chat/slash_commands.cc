@@ -119,7 +119,8 @@ bool RunSlashCommand(Chat& chat, std::string_view line) {
   } else if (name == "/help") {
     PrintSlashHelp(chat.context());
   } else if (command->argument.empty() && !argument.empty()) {
-    chat.context().Fail(ExitCode::kUsage, Concat(name, " takes no further words, so nothing was done"));
+    chat.context().Fail(ExitCode::kUsage,
+                        Concat(name, " takes no further words, so nothing was done"));
   } else if (name == "/exit") {
     return false;
   } else {
@@ -140,7 +141,8 @@ Completions CompleteSlashCommand(const Roster& roster, std::string_view line) {
       line.substr(std::min(line.find_first_not_of(' ', space), line.size()));
   if (name == "/file") return PathsThatBeginWith(argument);
   if (name != "/model" && name != "/check") return {};
-  return WordsThatBeginWith(argument.substr(argument.find_last_of(", ") + 1), ModelWords(roster), "");
+  return WordsThatBeginWith(argument.substr(argument.find_last_of(", ") + 1), ModelWords(roster),
+                            "");
 }
 
 }  // namespace decentd::chat
