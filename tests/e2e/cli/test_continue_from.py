@@ -70,7 +70,8 @@ class StoredRounds(unittest.TestCase):
         self.local.hold(1, ANSWER)
         stopped = home.json("ask", "Private?", "--members", "bob", "--detach")["round_id"]
         self.local.wait_for_held(1, ANSWER)
-        early = home.run("ask", "--continue-from", stopped, "And?", "--json", expect=None)
+        words = "--continue-from", stopped, "And?", "--timeout", "300ms"
+        early = home.run("ask", *words, "--json", expect=None)
         self.assertEqual((bool(early.returncode), [*json.loads(early.stdout)]), (True, ["error"]))
         home.run("rounds", "cancel", stopped)
         show = "rounds", "show", stopped
