@@ -1,6 +1,7 @@
 """Runs TUTORIAL.md as a new user on a terminal, and the examples of the other pages for users.
 
 A block `text` directly after a block `sh` is its output. A line "..." in it stands for any lines.
+The reader types the words that follow a prompt of the chat in this output.
 """
 
 import difflib
@@ -14,6 +15,7 @@ import subprocess
 import termios
 import unittest
 
+from chat_terminal import CODES, PROMPT
 from http_client import check_dashboard, get
 from programs import PATIENCE_SECONDS, ROOT, program
 from terminal import CONTROLLING
@@ -26,6 +28,7 @@ PAGES += ["use/REVIEWS", "use/TROUBLESHOOTING", "operate/PROOFS", "operate/UPGRA
 PAGES += ["reference/SECURITY", "reference/LIMITS", "internals/EVALUATION"]
 EXAMPLE = re.compile(r"(?ms)^```sh\n(.*?)^```\n(?:(```+)text\n(.*?)^\2\n)?")
 ADDRESS = "127.0.0.1:7401"  # with the default --port-base
+TYPED_IN_CHAT = re.compile(r"(?m)^council> (.+)")
 END_OF_BLOCK = "<end of block>"
 CODE = r"OK-\w{5}-\w{5}"
 VARYING = [
@@ -44,7 +47,7 @@ def examples(page):
 def on_screen(written):
     """The text that remains after decentctl has erased its progress."""
     text = ""
-    for part in re.split(r"(\x1b\[\d*[A-Za-z]|\r)", written.replace("\r\n", "\n")):
+    for part in re.split(r"(\x1b\[[\d;?]*[A-Za-z]|\r)", written.replace("\r\n", "\n")):
         if part == "\r":
             text = text[: text.rfind("\n") + 1]
         elif up := re.fullmatch(r"\x1b\[(\d+)A", part):
@@ -118,11 +121,13 @@ class Reader:
         self.test.addCleanup(shell.kill)
         os.close(theirs)
 
-    def type(self, commands):
-        """Runs commands on a terminal, and returns its text. Agrees to each question."""
+    def type(self, commands, messages=()):
+        """Runs commands on a terminal, and returns its text. Agrees to each question, and enters
+        one of the messages at each prompt of the chat."""
         (self.home.path / "block").write_text(commands.replace(ADDRESS, self.address))
         os.write(self._terminal, b"\n")
         written, end = b"", END_OF_BLOCK.encode()
+        messages, entered_at = list(messages), 0
         while select.select([self._terminal], [], [], 2 * PATIENCE_SECONDS)[0]:
             try:
                 written += os.read(self._terminal, 1 << 16)
@@ -134,6 +139,10 @@ class Reader:
                 os.write(self._terminal, re.findall(CODE.encode(), written)[-1] + b"\n")
             if written.endswith(b"[y/N] "):
                 os.write(self._terminal, b"y\n")
+            prompt = PROMPT.search(CODES.sub("", written[entered_at:].decode(errors="replace")))
+            if messages and prompt and not prompt[2]:
+                os.write(self._terminal, messages.pop(0).encode() + b"\r")
+                entered_at = len(written)
         screen = on_screen(written.removesuffix(end).decode())
         self.test.assertTrue(written.endswith(end), commands + screen)
         return screen.replace(self.address, ADDRESS).replace(str(self.home.path), "/home/you")
@@ -150,7 +159,7 @@ class Reader:
             messages.append(reply["choices"][0]["message"])
 
     def follow(self, commands, shown):
-        screen = self.type(commands)
+        screen = self.type(commands, TYPED_IN_CHAT.findall(shown))
         with self.test.subTest(commands):
             difference = "".join(difflib.unified_diff(comparable(shown), comparable(screen)))
             self.test.assertTrue(not shown or appears(shown, screen), f"\n{screen}\n{difference}")
@@ -165,7 +174,7 @@ class Manual(unittest.TestCase):
         self.assertEqual(len(steps), page.count("```sh"))
         for commands, shown in steps:
             reader.follow(commands, shown)
-            if "--continue" in commands:
+            if "decentctl members" in commands:
                 reader.chat(*re.search(r'Send "(.*)", and then\s"(.*?)"', page).groups())
         self.assertIn("Sydney", reader.home.ask("-m", "dave")["answer"])
 
