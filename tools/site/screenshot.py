@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the README's picture: one round of four real nodes in the chat, with its scoreboard.
+"""Writes the README's picture of the chat: one round of four real nodes, with its scoreboard.
 
     tools/site/screenshot.py ROWS EVAL-20260315-055905 docs/images/council.png
 
