@@ -164,7 +164,6 @@ const PriceTable& ListPrices() {
     {"gemini", "gemini-3.8-flash", {1.5, 7.5, 0.15, 1.5}},
     {"gemini", "gemini-4-argon", {4, 20, 0.2, 4}},
     {"gemini", "gemini-4-carbon", {4, 20, 0.2, 4}},
-    {"gemini", "gemini-4-helium-eap", {1.5, 7.5, 0.075, 1.5}},
     {"gemini", "gemini-4-hydrogen", {1.5, 7.5, 0.075, 1.5}},
     {"gemini", "gemini-4-neon", {3, 15, 0.15, 3}},
     {"gemini", "gemini-exp-1206", {0.3, 2.5, 0.03, 0.3}},
@@ -194,6 +193,7 @@ const PriceTable& ListPrices() {
     {"mistral", "codestral-latest", {0.3, 0.9, 0.03, 0.3}},
     {"mistral", "codestral-mamba-latest", {0.25, 0.25, 0.025, 0.25}},
     {"mistral", "deepseek-v4-1-flash-1017", {0.3, 1.2, 0.007, 0.3}},
+    {"mistral", "deepseek-v4-1-flash-1214", {0.3, 1.2, 0.007, 0.3}},
     {"mistral", "glm-5-latest", {1.4, 4.4, 0.14, 1.4}},
     {"mistral", "ministral-14b-2512", {0.2, 0.2, 0.02, 0.2}},
     {"mistral", "ministral-14b-latest", {0.2, 0.2, 0.02, 0.2}},
@@ -244,7 +244,6 @@ const PriceTable& ListPrices() {
     {"mistral", "zai-glm-5", {1.4, 4.4, 0.14, 1.4}},
     {"mistral", "zai-glm-5-3", {1.4, 4.4, 0.14, 1.4}},
     {"mistral", "zai-glm-5-3-flash", {0.15, 0.5, 0.03, 0.15}},
-    {"mistral", "zai-glm-5-4", {1.4, 4.4, 0.14, 1.4}},
     {"mistral", "zai-glm-latest", {1.4, 4.4, 0.14, 1.4}},
     {"groq", "deepseek-r1-distill-llama-70b", {0.75, 0.99, 0.75, 0.75}},
     {"groq", "llama-3.1-405b-reasoning", {0.59, 0.79, 0.59, 0.59}},
@@ -317,7 +316,7 @@ const PriceTable& ListPrices() {
     {"xai", "grok-build-latest", {4, 12, 0.6, 4, 200000, 0}},
   };
   // clang-format on
-  static constexpr PriceTable kTable{"2027-01-05", "genai-prices 0.4.2 and litellm 1.116.0", kRows};
+  static constexpr PriceTable kTable{"2027-01-10", "genai-prices 0.4.3 and litellm 1.117.1", kRows};
   return kTable;
 }
 
