@@ -22,7 +22,7 @@ struct RosterStanding {
   };
   std::vector<Claim> claims{};
   uint32_t own_epoch = 0;
-  bool has_quorum = false;  // enough members still serve this node's roster
+  bool has_quorum = false;                     // enough members still serve this node's roster
   std::vector<std::string> early_switchers{};  // their release does not wait for a new member
 
   bool IsLeftBehind() const { return !claims.empty() && !has_quorum; }

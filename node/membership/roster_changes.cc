@@ -206,7 +206,8 @@ absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
     if (roster.ok() && IsRosterCode(id_or_line, roster->cluster_id())) return roster;
   }
   return absl::NotFoundError(
-      "this node has no proposal with this id; 'decentctl status' lists the proposals, and you need "
+      "this node has no proposal with this id; 'decentctl status' lists the proposals, and you "
+      "need "
       "all eight groups of the id. If the node "
       "has no link to the proposer, run 'decentctl join' with the line that 'roster propose' has "
       "printed. If the others have already switched, use the line of their 'decentctl roster "

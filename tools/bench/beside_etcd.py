@@ -123,7 +123,9 @@ def compare(work: Work, turns: int) -> tuple[list[float], list[float]]:
         council.let_clients_ask()
         council.start()
         ours = Side([node.process.pid for node in council.nodes], ask)
-        theirs = Side(etcd.pids, lambda: etcd.write_round(question_bytes, work.answer_bytes, writers))
+        theirs = Side(
+            etcd.pids, lambda: etcd.write_round(question_bytes, work.answer_bytes, writers)
+        )
         for step in [Side.run_turn, *[Side.time_turn] * turns]:
             step(ours)
             step(theirs)
