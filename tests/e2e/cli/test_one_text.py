@@ -75,7 +75,7 @@ EXCUSED = {
         backup, client init, down, hook allow, hook pause, hook uninstall, init, join,
         key passphrase, keys remove, keys set, log-level, roster add, roster address, roster adopt,
         roster approve, roster create, roster from-line, roster propose, roster remove,
-        roster replace, roster retire, roster upgrade, rounds cancel""",
+        roster replace, roster retire, roster upgrade, rounds cancel, rounds delete""",
     "needs a stopped or a faulty node": """db check, db compact, db repair, evidence export,
         evidence verify""",
     "calls the usual ports of model servers": "models",

@@ -262,7 +262,10 @@ REQUESTS = {
 INTERRUPTIONS = {
     "sigint": Interrupt(f"ask -q {PAIR} '#signal'", kept=1, members=(ALICE, BOB), is_typed=False),
     "after_sigint": Run(f"ask -q -c {PAIR} '#then'"),
-    "ctrl_c": Interrupt(f"ask {PAIR} '#stopped'", members=(ALICE, BOB)),
+    # bob streams its draft unless the question overtakes the request for it.
+    "ctrl_c": Interrupt(
+        f"ask {PAIR} '#stopped'", members=(ALICE, BOB), varies=("calls.bob*.options.stream",)
+    ),
     "after_ctrl_c": Run("ask -q -c '#instead'", expect=ERROR),
     # The row that starts first is a matter of chance, at each member.
     "ctrl_c_in_batch": Interrupt(
