@@ -154,15 +154,16 @@ class ThinkingCouncil(Home):
         bills = [bill for bill in self.models.bills if any(text in bill.prompt for text in failed)]
         return len(texts) - len(failed), sum(bill.usd for bill in bills)
 
-    def stop(self, text, drafts=False):
-        """Cancels a question while all models think. With `drafts`, they stream."""
+    def stop(self, text, drafts=False, members=None):
+        """Cancels a question while the asked models think. With `drafts`, they stream."""
         def requests():
             return len(self.models.bills) + len(self.models.unanswered)
 
         before, path = requests(), "/v1/rounds" + "?drafts=true" * drafts
         self.models.replies.clear()
-        round_id = self.client.call("POST", path, {"question": text})[2]["id"]
-        wait_until(lambda: requests() >= before + len(MODELS), "all requests")
+        body = {"question": text, "members": members}
+        round_id = self.client.call("POST", path, body)[2]["id"]
+        wait_until(lambda: requests() >= before + len(members or MODELS), "all requests")
         self.client.call("POST", f"/v1/rounds/{round_id}/cancel")
         self.client.events_of(round_id)
         self.models.replies.set()

@@ -98,22 +98,18 @@ class Questions(Council):
 
     def test_a_stopped_question_counts_its_bill(self):
         council = self.start(40)
-        for text in "Hi", LONG_THOUGHT, "word " * 80_000:
-            council.stop(text)
+        texts = {"Hi": False, LONG_THOUGHT: False, "word " * 80_000: False, "Hi again": True}
+        for text, drafts in texts.items():
+            council.stop(text, drafts)
             wait_until(lambda: abs(council.usage() - self.models.usd()) < 1e-4, "the reports")
-        self.assertEqual(len(self.models.bills), 9, "a stopped call is not repeated")
-        council.stop("Hi again", drafts=True)
-        wait_until(
-            lambda: 0.08 < council.usage() - self.models.usd() < 0.09, "the limit of one stream"
-        )
+        self.assertEqual(len(self.models.bills), 12, "a stopped call is not repeated")
 
     def test_closed_streams_count_about_a_tenth_and_further_ones_their_bill(self):
         council = self.start(1.5)
         for number in range(5):
-            council.stop(f"Why {number}?", drafts=True)
-            closed = min(number + 1, 2)
+            council.stop(f"Why {number}?", drafts=True, members=["alice"])
             wait_until(
-                lambda n=closed: 0.08 * n < council.usage() - self.models.usd() < 0.09 * n,
+                lambda: 0.14 < council.usage() - self.models.usd() < 0.16,
                 "the reports, and the limits of closed streams",
             )
 
