@@ -424,11 +424,14 @@ class Check(ChatTest):
         self.cluster.call("POST", CHAT, question(asked, model="decent:alice"))  # another text
         page.goto(f"{self.server.origin}/#/rounds")
         rows = page.get_by_role("row").filter(has_text="Is this dose right?")
-        rows.nth(2).wait_for()
+        rows.nth(1).wait_for()
         marks = [one.locator("[data-outcome=contradicted]").count() for one in rows.all()]
-        self.assertEqual(marks, [0, 1, 1])
+        self.assertEqual(marks, [0, 1])
         page.screenshot(path=self.screenshots() / "check-rows.png")
-        other, check, solo = (one.get_by_role("link").get_attribute("href") for one in rows.all())
+        other = rows.first.get_by_role("link").get_attribute("href")
+        rows.locator("[data-turns='1'] button").click()
+        rows.locator("[data-outcome=contradicted]").nth(1).wait_for()
+        check, solo = (one.get_by_role("link").get_attribute("href") for one in rows.all())
         page.goto(f"{self.server.origin}/{solo}")
         self.assertEqual(page.locator(".check-warning .error a").get_attribute("href"), check)
         page.screenshot(path=self.screenshots() / "check-of-solo.png")

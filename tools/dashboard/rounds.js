@@ -7,7 +7,7 @@ import {
   announce, errorNotice, field, fill, h, notice, select, visible, words,
 } from './dom.js';
 import { withheldBadge } from './explanation.js';
-import { code, duration, moment, plural, statusBadge } from './format.js';
+import { code, costInWords, duration, moment, plural, statusBadge } from './format.js';
 import { member } from './names.js';
 import { RoundList, rowKey } from './round_list.js';
 import { Table } from './table.js';
@@ -53,10 +53,11 @@ function took(round) {
 const dash = (why) => [h('span', { 'aria-hidden': 'true', class: 'faint' }, '–'),
   h('span', { class: 'visually-hidden' }, why)];
 
+const questionOf = ({ question }) => (question.trim() === '' ? '(an empty question)' : visible(question));
+
 function questionCell(round) {
   return [
-    h('a', { class: 'question', href: `#/rounds/${round.id}`, dir: 'auto' },
-      round.question.trim() === '' ? '(an empty question)' : visible(round.question)),
+    h('a', { class: 'question', href: `#/rounds/${round.id}`, dir: 'auto' }, questionOf(round)),
     round.status === 'running' && round.waiting_for
       ? h('p', { class: 'hint' }, 'waiting for ', words(round.waiting_for))
       : null,
@@ -84,14 +85,30 @@ function confidenceCell(round) {
 const sizeOf = (round) => round.run?.rounds ?? 1;
 const total = (rounds) => rounds.reduce((sum, round) => sum + sizeOf(round), 0);
 
-// The result of a run's newest round does not describe the run.
+const runCell = ({ run, question }, unfold) => [
+  h('button', { type: 'button', onclick: () => unfold(run.id) },
+    `${plural(run.rounds, 'round')} of ${run.kind === 'hook' ? 'the hook' : 'a table'}`),
+  h('p', { class: 'hint', dir: 'auto' }, visible(question.replace(/^(.{80}).+/su, '$1…')))];
+
+// The link leads to the latest answer, from which the chat can continue.
+function conversationCell(round, unfold) {
+  const { id, question, turns, rounds, cost_usd: usd, cost_known: isKnown } = round.run;
+  return [
+    questionCell({ ...round, question }),
+    h('p', { class: 'hint conversation', 'data-turns': turns },
+      h('button', { type: 'button', title: `Show its ${plural(rounds, 'round')}`, onclick: () => unfold(id) }, plural(turns, 'turn')), ' ',
+      h('span', { class: 'cost' }, costInWords(usd, isKnown))),
+  ];
+}
+
+// A conversation's row describes its latest answer. The result of a table's newest round does not describe the table.
 function withFolds(column, unfold) {
-  const folded = ({ run, question }) => column.rowHeader && [
-    h('button', { type: 'button', onclick: () => unfold(run.id) },
-      `${plural(run.rounds, 'round')} of ${run.kind === 'hook' ? 'the hook' : 'a table'}`),
-    h('p', { class: 'hint', dir: 'auto' }, visible(question.replace(/^(.{80}).+/su, '$1…')))];
-  return column.key === 'started' ? column
-    : { ...column, cell: (r) => (sizeOf(r) > 1 ? folded(r) || dash('several') : column.cell(r)) };
+  const cell = (round) => {
+    if (sizeOf(round) === 1 || column.key === 'started') return column.cell(round);
+    if (round.run.kind === 'conversation') return column.rowHeader ? conversationCell(round, unfold) : column.cell(round);
+    return column.rowHeader ? runCell(round, unfold) : dash('several');
+  };
+  return { ...column, cell };
 }
 
 export async function render(main, { signal }) {
