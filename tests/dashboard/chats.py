@@ -134,6 +134,21 @@ def press(within, name):
     within.get_by_role("button", name=name, exact=True).click()
 
 
+def delete(page):
+    """Deletes the first conversation of the list. Returns a list that receives the id of each round
+    whose deletion the page requests."""
+    ids = []
+    page.on("request", lambda one: one.method == "DELETE" and ids.append(one.url[-64:]))
+    page.once("dialog", lambda dialog: dialog.accept())
+    page.locator(".stored li").first.get_by_role("button", name="Delete").click()
+    return ids
+
+
+def open_board(turn):
+    turn.locator(".verdict-line").click()
+    return turn.locator(".board").first
+
+
 def mark(turn):
     """Waits for the end of the verification, and returns its result."""
     turn.locator(".summary").scroll_into_view_if_needed()

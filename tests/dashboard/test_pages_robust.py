@@ -5,6 +5,7 @@ import unittest
 from browser import PATIENCE_MS
 from fake_model import ANSWER, JUDGE
 from http_cluster import KEY
+from chats import delete
 from pages import FAINT_TEXTS, HOSTILE, LONG_WORD, PHONE, PagesTest, unfold
 from programs import find_program, wait_until
 from team_keys import KeyClient
@@ -156,6 +157,10 @@ class WithKeys(PagesTest):
         page.get_by_role("textbox", name="Question").fill("Of my own")
         page.keyboard.press("Enter")
         page.locator("[data-mark=valid]").wait_for()
+        delete(page)
+        self.assertIn("scope", page.locator(".deletions [role=alert]").inner_text())
+        page.locator(".deletions [name=browser]").click()
+        page.locator(".thread.empty").wait_for()
         page.goto(f"{self.server.origin}/#/rounds")
         page.locator("td a.question, th a.question").first.wait_for()
         self.assertEqual(page.locator("a.question").all_inner_texts(), ["Of my own"])

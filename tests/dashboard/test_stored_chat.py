@@ -7,7 +7,7 @@ import stored_chat
 import stored_conversations
 import stored_turns
 from browser import BrowserTest
-from chats import answer, mark, outcome, press, send, wait_until_loaded
+from chats import answer, delete, mark, outcome, press, send, wait_until_loaded
 from fake_model import ANSWER, text_of
 from releases import (
     WITH_ALLOWANCES,
@@ -24,6 +24,8 @@ from releases import (
 )
 from stored_home import extract, restore
 from up_home import THREE
+
+ROUNDS = "async () => (await (await fetch('/v1/rounds?limit=100')).json()).data"
 
 
 def forget_rounds(page):
@@ -159,6 +161,14 @@ class StoredChat(BrowserTest):
         self.assertEqual(mark(check), "unchecked")
         self.assertEqual(check.locator(".check").get_attribute("data-outcome"), stored["outcome"])
         self.assertEqual(check.locator(".opinions li").count(), 3)
+
+        page.unroute_all()
+        before = {one["id"] for one in page.evaluate(ROUNDS)}
+        deleted = delete(page)
+        page.wait_for_url("**/#/chat")
+        # The stored solo, its check and the versions, and then the new solo and its check.
+        self.assertEqual(len(before.intersection(deleted)), 4 + len(stored_chat.VERSIONS))
+        self.assertEqual({one["id"] for one in page.evaluate(ROUNDS)}, before.difference(deleted))
 
     def test_a_conversation_of_1c24edd3_stays_with_its_receivers(self):
         home, page, stored = self.open_stored(WITH_BUDGETS)

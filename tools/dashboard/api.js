@@ -125,6 +125,9 @@ export async function* postForEvents(path, body, key, signal) {
 
 export const cancelRound = (id) => postBytes(`/v1/rounds/${id}/cancel`, undefined, AbortSignal.timeout(5000));
 
+/** The reply is read, because a proxy's login page can have the status 200. */
+export const deleteRound = async (id) => bodyOf(await send(`/v1/rounds/${id}`, { method: 'DELETE' }), json);
+
 export async function getBundle(roundId, signal) {
   const path = `/v1/rounds/${roundId}/bundle`;
   const response = await withRetries(() => send(path, { signal }), isTemporary, signal);

@@ -23,6 +23,7 @@ function isUnread({ agents, assurance, confidence, tolerated }) {
 // The node recognises a repeated request for 30 minutes.
 const MAX_REPEAT_MS = 25 * 60_000;
 const PAUSES_MS = [500, 2000, 5000], MAX_USAGE_WAIT_MS = 3000;
+const POLL_MS = 100, MAX_WAIT_BEFORE_STOP_MS = 2000;
 const ONE_ROUND = /^decent(-\d+|-guarded|-review|-check)?$/;
 // These errors end the wait, although their round can stay open.
 const IS_FINAL = /^(cancelled|no_quorum|node_unavailable|too_few_answers|too_few_sheets|context_length_exceeded)$/;
@@ -96,13 +97,16 @@ async function unreportedCost() {
   return usage?.limits.max_cost_usd_per_day ? usage.members.reduce((sum, { estimated }) => sum + estimated.cost_usd, 0) : 0;
 }
 
+/** Resolves to false if the turn still runs without the id of a round. The request that is on its way returns this id. */
+export async function waitForRound(id, key, maxMs) {
+  const lacksRound = async () => (await runningTurns(id, key))?.at(-1).rounds.length === 0;
+  for (let waited = 0; waited < maxMs && await lacksRound(); waited += POLL_MS) await delay(POLL_MS);
+  return !await lacksRound();
+}
+
 /** Stops a running turn, and cancels its question. If that fails, the user can still keep waiting. */
 export async function cancel(id, key) {
-  const latest = async () => (await runningTurns(id, key))?.at(-1);
-  // The request that is on its way returns the round's id.
-  for (let i = 0; i < 20 && (await latest())?.rounds.length === 0; ++i) {
-    await delay(100);
-  }
+  await waitForRound(id, key, MAX_WAIT_BEFORE_STOP_MS);
   const turns = await runningTurns(id, key);
   if (turns === null) return;
   const turn = turns.at(-1), round = turn.rounds.at(-1);

@@ -1,8 +1,8 @@
 // The list of conversations. On a phone, a button opens it.
 
-import { announce, fill, h, visible } from '../dom.js';
+import { fill, h, visible } from '../dom.js';
 import { icon, iconButton } from '../icons.js';
-import { keepDraft } from './composer.js';
+import { askAndDelete, deletions } from './deletion_view.js';
 import { download } from './export.js';
 import { searcher } from './search.js';
 import { MAX_TITLE_LENGTH, change, isPersistent, list, onChange, read } from './store.js';
@@ -28,7 +28,7 @@ export class ConversationList {
       icon('list'), 'Conversations');
     toggle.addEventListener('click', () =>
       toggle.setAttribute('aria-expanded', String(toggle.getAttribute('aria-expanded') === 'false')));
-    this.element = h('nav', { class: 'conversations', 'aria-label': 'Conversations' }, toggle, this.start,
+    this.element = h('nav', { class: 'conversations', 'aria-label': 'Conversations' }, toggle, this.start, deletions,
       h('div', { class: 'stored' }, h('div', { class: 'search' }, icon('search'), this.search),
         this.items, this.nothing, this.note));
     onChange(() => this.redraw(), signal);
@@ -61,7 +61,7 @@ export class ConversationList {
       h('span', { class: 'row-tools' },
         iconButton('edit', `Rename “${title}”`, () => this.rename(row, id, title)),
         iconButton('download', `Export “${title}” as Markdown`, () => read(id).then((one) => one && download(one))),
-        iconButton('delete', `Delete “${title}”`, () => this.remove(id, title))));
+        iconButton('delete', `Delete “${title}”`, () => askAndDelete(id))));
     return row;
   }
 
@@ -82,15 +82,5 @@ export class ConversationList {
     fill(row, field);
     field.focus();
     field.select();
-  }
-
-  async remove(id, title) {
-    if (!confirm(`Delete “${title}” from this browser? The nodes keep its rounds.`)) return;
-    const wasShown = id === this.current();
-    await change(id, () => null);
-    keepDraft(id, null);
-    announce('The conversation is deleted.');
-    if (wasShown) location.replace('#/chat');
-    else this.start.focus();
   }
 }

@@ -4,6 +4,7 @@ import { announce, errorNotice, fill, h, notice, visible } from '../dom.js';
 import { ask, cancel, changeTurn, keepShown } from './asking.js';
 import { adoptionOf, checkOf, checksIn, repairOf } from './checks.js';
 import { Composer, hasKeyboard, keepDraft, rememberMembers } from './composer.js';
+import { askAndDelete } from './deletion_view.js';
 import { ConversationList } from './list.js';
 import { consentToCheck, followsAfter, isPrivateAfter } from './receivers.js';
 import {
@@ -11,7 +12,7 @@ import {
 } from './request.js';
 import { change, isUnsaved, newId, onChange, read, requestPersistence, titleOf } from './store.js';
 import { TurnView } from './turn.js';
-import { switched, withoutTurn, withVersion } from './versions.js';
+import { allTurns, switched, withoutTurn, withVersion } from './versions.js';
 
 const MAX_ANNOUNCED_LENGTH = 300;
 const MAX_SHARE_OF_QUESTION = 0.35;  // of the window's height
@@ -152,17 +153,21 @@ class Chat {
   }
 
   async remove(key) {
-    if (!confirm('Remove this question from the conversation? The nodes keep its round.')) return;
+    // Without a turn, the conversation would lose the ids of its rounds.
+    if (allTurns(this.turns).length === 1) {
+      await askAndDelete(this.id);
+      return;
+    }
+    if (!confirm('Remove this question from the conversation? The nodes keep its round until you delete the conversation.')) return;
     const changed = await change(this.id, (conversation) => {
       const index = conversation?.turns.findIndex((turn) => turn.key === key && turn.state === 'stopped') ?? -1;
       if (index < 0 || isAwaited(conversation.turns.at(-1))) return undefined;
       const turns = withoutTurn(conversation.turns, index);
-      return turns.length > 0 ? withTurns(conversation, turns) : null;
+      return turns.length > 0 ? withTurns(conversation, turns) : undefined;
     });
     if (changed === undefined) return;
     announce('The question is removed.');
-    if (changed === null) location.replace('#/chat');
-    else if (hasKeyboard()) this.focus();
+    if (hasKeyboard()) this.focus();
   }
 
   retry(key) {

@@ -1,7 +1,7 @@
 // The conversations of this browser, in IndexedDB. Each change is one transaction on the stored
 // value, so tabs cannot overwrite each other. A conversation that cannot be stored stays in memory.
 //
-// A conversation is {id, title, renamed, updated, turns}. request.js describes a turn.
+// A conversation is {id, title, renamed, updated, turns, rounds}. request.js describes a turn, and stored.js `rounds`.
 
 import { inPresentForm } from './stored.js';
 
@@ -83,7 +83,7 @@ export async function list() {
 
 export async function read(id) {
   const stored = await transact('readonly', (all) => resultOf(all.get(id))).catch(() => undefined);
-  return structuredClone(unsaved.get(id)) ?? inPresentForm(stored);
+  return inPresentForm(structuredClone(unsaved.get(id)) ?? stored);
 }
 
 let changes = Promise.resolve();
@@ -102,7 +102,7 @@ async function write(id, edit) {
   let edited = false, next;
   const apply = (stored) => {
     edited = true;
-    next = edit(structuredClone(unsaved.get(id)) ?? inPresentForm(stored));
+    next = edit(inPresentForm(structuredClone(unsaved.get(id)) ?? stored));
   };
   try {
     await transact('readwrite', async (all, titles) => {

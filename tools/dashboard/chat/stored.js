@@ -3,6 +3,7 @@
 import { getBundle } from '../api.js';
 import { levelInWords } from '../level_line.js';
 import { loadParts } from '../retries.js';
+import { allTurns } from './versions.js';
 
 // The cause in the headline of a release that has stored only the confidence.
 function causeOfConfidence({ basis, agreeing, asked, result }) {
@@ -55,9 +56,19 @@ function updateTurn({ answer, versions = [] }) {
   }
 }
 
-/** Changes the conversation to the present form, and returns it. It can be undefined. */
+// The round of a copied turn belongs to another conversation.
+const roundsAskedBy = ({ state, rounds, answer }) =>
+  (state === 'copied' ? [] : [...rounds, answer?.firstRound, answer?.round, answer?.keptBy].filter(Boolean));
+
+/**
+ * Changes the conversation to the present form, and returns it. It can be undefined. Its `rounds` gain the ids
+ * of all turns. Each change begins here, so the ids stay when the change removes a turn.
+ */
 export function inPresentForm(conversation) {
-  conversation?.turns.forEach(updateTurn);
+  if (!conversation) return conversation;
+  const { turns, rounds = [] } = conversation;
+  turns.forEach(updateTurn);
+  conversation.rounds = [...new Set([...rounds, ...allTurns(turns).flatMap(roundsAskedBy)])];
   return conversation;
 }
 
