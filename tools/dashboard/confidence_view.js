@@ -67,26 +67,27 @@ export const otherResultView = ({ agents, standing, score, result, noted_by: jud
  * The objections to the answer of `winner`, or a judge's typical remark. A board adds the `unit` of their scores, the `further` objections
  * that the summary only counts, and `others`: a sentence about the judges that do not object.
  */
-export function findingParts({ detail, objections, more_objections: more, remark, revisable }, who, { winner, revise, unit, further, others }) {
+export function findingParts({ detail, objections, more_objections: more, remark }, who, { winner, unit, further, others }) {
   const objection = (one) => h('p', { class: 'remark' }, h('strong', {}, 'Objection: '), remarkView(one, who, winner, unit));
+  const otherJudges = others && h('p', { class: 'other-judges' }, words(others));
+  const hasNotice = detail || objections.length + more > 0;
   const moreInWords = more === 1 ? '1 more judge objects.' : `${more} more judges object.`;
   return [
-    (detail || objections.length > 0) && notice('warn objections',
+    hasNotice && notice('warn objections',
       detail && h('p', {}, oneLine(detail)),
       objections.map(objection),
       more > 0 && (further ? h('details', {}, h('summary', {}, moreInWords), further.map(objection)) : h('p', {}, moreInWords)),
-      others && h('p', { class: 'other-judges' }, words(others)),
-      revisable && revise && h('p', { class: 'revise' }, h('button', { type: 'button', onclick: revise }, 'Let the council revise it'),
-        ' ', h('span', {}, 'The members read the objections, and answer again.'))),
+      otherJudges),
+    !hasNotice && otherJudges,
     remark && h('p', { class: 'remark' }, remarkView(remark, who, winner, unit)),
   ];
 }
 
-/** The judges' findings below an answer without a board, or null. revise(): the action of a button, if the page has one. */
-export function summaryView(summary, who, { winner, revise } = {}) {
+/** The judges' findings below an answer, or null. `options`: as for findingParts(). */
+export function summaryView(summary, who, options = {}) {
   if (!summary) return null;
   const parts = [
-    ...findingParts(summary, who, { winner, revise }),
+    ...findingParts(summary, who, options),
     summary.other_results.length > 0 && h('div', { class: 'other-results' }, h('strong', {}, 'Other results'),
       h('ul', {}, summary.other_results.map((one) => otherResultView(one, who)))),
   ];

@@ -118,7 +118,7 @@ export function announce(text) {
 }
 
 let ids = 0;
-const freshId = (prefix) => `${prefix}-${++ids}`;
+export const freshId = (prefix) => `${prefix}-${++ids}`;
 
 export function section(title, ...children) {
   const id = freshId('section');

@@ -14,7 +14,7 @@ const MAX_JUDGES = 5, MAX_ROWS = 4;  // without a click
 const MAX_REPEATED_LENGTH = 24;
 
 // Of a judge's single score. A cell can be the mean of the criteria, which is another number.
-const unitOf = ({ reads }) => (reads === 'overall' ? 'of 20' : 'of 20 overall');
+export const unitOf = ({ reads }) => (reads === 'overall' ? 'of 20' : 'of 20 overall');
 
 // A template has each member's name in braces.
 const labelled = (template, who) => template.replaceAll(/\{(.+?)\}/g, (_, name) => who.text(name));
@@ -24,6 +24,12 @@ const rowHeader = (...children) => h('th', { role: 'rowheader', scope: 'row' }, 
 const columnHeader = (attributes, ...children) => h('th', { role: 'columnheader', scope: 'col', ...attributes }, children);
 const sign = (mark, meaning) => h('b', { role: 'img', 'aria-label': meaning }, mark);
 
+/** Gives an element of the class `mark` the colour of a score from 0 to 20, and returns it. */
+export function coloured(element, score) {
+  element.style.setProperty('--mark', score / 20);
+  return element;
+}
+
 function scoreCell(given) {
   if (!given) return cell({}, h('span', { class: 'mark none' }, sign('-', 'no score')));
   if (given.too_long) return cell({}, h('span', { class: 'mark none' }, 'too long', given.objects && [' ', sign('!', 'objects')]));
@@ -31,8 +37,7 @@ function scoreCell(given) {
   const element = h('span', { class: 'mark', 'data-objects': objects, 'data-left-out': Boolean(isLeftOut) },
     isLeftOut ? sign(`(${text})`, `${text}, not counted`) : text,
     objects && [' ', sign('!', 'objects')], unread && [' ', sign('?', 'not read whole')]);
-  element.style.setProperty('--mark', score / 20);
-  return cell({}, element);
+  return cell({}, coloured(element, score));
 }
 
 // A column is {heading, pick(cells)}.
@@ -117,7 +122,7 @@ class Board {
 
   rowGroup(row) {
     const { who, open } = this, wins = row === this.board.rows[0], other = this.otherOf(row);
-    const toggle = h('button', { type: 'button', class: 'unfold', title: 'Read this answer and its reasons' }, icon('down'), who(row.agent));
+    const toggle = h('button', { type: 'button', class: 'unfold', title: 'Show the details of this answer' }, icon('down'), who(row.agent));
     const main = h('tr', { role: 'row' },
       rowHeader(toggle, ' ', h('span', { class: 'result' }, wins && h('span', { class: 'badge wins' }, 'winner'), ' ', this.result(row),
         row.rejected && [' ', h('span', { 'data-standing': 'rejected' }, 'rejected')])),
@@ -143,14 +148,14 @@ class Board {
 
 /**
  * REQUIRES, here and below: the report's explanation has a board, and its proof is valid. markdown(text): as for wholeText().
- * actionOf(answer): a button below an opened answer, if the page has one.
+ * actionOf(answer): a button below an opened answer, if the page has one. `hasTexts`: false if the page has the answers elsewhere.
  */
-export function boardView(report, { markdown, actionOf } = {}) {
+export function boardView(report, { markdown, actionOf, hasTexts = true } = {}) {
   const { board, summary } = report.explanation, who = namesInProof(report);
   const { caption, sentence, notes, legend } = board.templates, text = (template) => words(labelled(template, who));
   const answerOf = (author) => {
     const answer = report.answers.find(({ name }) => name === author);
-    return h('div', { class: 'answer' }, boxedText(answer, markdown), reasonsFor(author, judgesOf(report), who), actionOf?.(answer));
+    return h('div', { class: 'answer' }, hasTexts && boxedText(answer, markdown), reasonsFor(author, judgesOf(report), who), actionOf?.(answer));
   };
   return h('div', { class: 'board' }, h('p', { class: 'why' }, text(sentence)), notes.map((note) => h('p', { class: 'note' }, text(note))),
     new Board(board, who, caption, summary.other_results, answerOf).element,
@@ -158,11 +163,18 @@ export function boardView(report, { markdown, actionOf } = {}) {
       legend.map((line) => h('li', {}, h('b', {}, line.mark), ' ', text(line.text)))));
 }
 
-/** The objections or the remark below a board. revise(): the action of a button, if the page has one. */
-export function decisionFindings(report, revise = null) {
-  const { board, summary, confidence } = report.explanation, who = namesInProof(report);
-  return findingParts(summary, who, {
-    winner: board.rows[0].agent, revise, unit: unitOf(board), further: confidence.objections.slice(summary.objections.length),
-    others: board.templates.others && labelled(board.templates.others, who),
-  });
+/** The board's notes that name this member, such as the reason why its better scores have lost. */
+export const notesOn = (report, name) => report.explanation.board.templates.notes.filter((note) => note.includes(`{${name}}`))
+  .map((note) => h('p', { class: 'note' }, words(labelled(note, namesInProof(report)))));
+
+/** For findingParts(). */
+export function optionsOfFindings(report) {
+  const { board, summary, confidence } = report.explanation;
+  return {
+    winner: board.rows[0].agent, unit: unitOf(board), further: confidence.objections.slice(summary.objections.length),
+    others: board.templates.others && labelled(board.templates.others, namesInProof(report)),
+  };
 }
+
+/** The objections or the remark below a board. */
+export const decisionFindings = (report) => findingParts(report.explanation.summary, namesInProof(report), optionsOfFindings(report));

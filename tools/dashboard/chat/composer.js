@@ -8,7 +8,7 @@ import { Attachments } from './attachments.js';
 import { OPTION_NAMES, optionFields, optionsOf, valuesOf } from './options.js';
 import { MemberPicker } from './picker.js';
 import { choiceAfter } from './receivers.js';
-import { isAwaited, isReviewed, lastQuestion } from './request.js';
+import { isAwaited, isRemembered, isReviewed, lastQuestion, sizeOf } from './request.js';
 
 let mayReadUsage = true;
 const drafts = new Map();  // also the files, which a reload removes
@@ -65,6 +65,7 @@ export class Composer {
   /**
    * `id`: of the conversation, or null. `turns`: its turns. on.send(input) resolves when the
    * question is in the conversation, or throws an Error, which has `isEarly` if a turn is running. on.stop() stops the running turn.
+   * on.members(): see MemberPicker.
    */
   constructor(id, turns, on, signal) {
     Object.assign(this, { id, on, signal, running: false });
@@ -72,7 +73,7 @@ export class Composer {
     const draft = loadDraft(id) ?? (last ? valuesOf(last) : { members: rememberedMembers() });
     this.follows = draft.follows;  // the turn and the choice of members that the picker has seen
     this.reviewed = draft.reviewed;  // the key of the review after which the model was reset
-    this.picker = new MemberPicker(draft.members ?? null, (isSolo) => this.onChoice(isSolo), signal);
+    this.picker = new MemberPicker(draft.members ?? null, { changed: (isSolo) => this.onChoice(isSolo), members: on.members }, signal);
     this.attached = new Attachments(draft.files ?? [], {
       changed: () => this.changed(), removed: () => this.question.focus(), problem: (text) => this.report(text),
     });
@@ -142,6 +143,7 @@ export class Composer {
 
   setState(turns) {
     const last = lastQuestion(turns);
+    this.earlierBytes = turns.filter(isRemembered).reduce((sum, turn) => sum + sizeOf(turn), 0);
     // Another tab or version can have a choice. Only the user returns to the whole council.
     const choice = choiceAfter(turns), follows = JSON.stringify([last?.key, choice]);
     const { model } = this.element.elements;
@@ -185,6 +187,7 @@ export class Composer {
     const { values } = this;
     this.toggle.classList.toggle('set', values.model !== 'decent' || OPTION_NAMES.some((name) => values[name] !== ''));
     this.picker.setPolicy(values.model);
+    this.picker.setLength(this.earlierBytes + sizeOf({ text: values.system + values.question, files: this.attached.files }));
   }
 
   report(message) {

@@ -13,6 +13,7 @@ import {
 import { change, isUnsaved, newId, onChange, read, requestPersistence, titleOf } from './store.js';
 import { TurnView } from './turn.js';
 import { allTurns, switched, withoutTurn, withVersion } from './versions.js';
+import { Welcome } from './welcome.js';
 
 const MAX_ANNOUNCED_LENGTH = 300;
 const MAX_SHARE_OF_QUESTION = 0.35;  // of the window's height
@@ -35,11 +36,10 @@ class Chat {
   constructor(id, signal) {
     Object.assign(this, { id, signal, turns: [], views: new Map(), drawing: Promise.resolve() });
     this.heading = h('h1', { dir: 'auto' }, 'Chat');
-    this.intro = h('p', { class: 'intro' }, 'Choose one model, or the whole council, whose models answer and then score each other. ',
-      'All nodes of the council store your messages, unless the menu marks the model as private. The members that you ask send them to their providers.');
+    this.welcome = new Welcome();
     this.warning = h('div', {});
     this.log = h('div', { class: 'turns' });
-    this.thread = h('div', { class: 'thread' }, this.heading, this.intro, this.log, this.warning);
+    this.thread = h('div', { class: 'thread' }, this.heading, this.welcome.element, this.log, this.warning);
   }
 
   get last() { return this.turns.at(-1); }
@@ -54,6 +54,7 @@ class Chat {
     this.composer = new Composer(this.id, turns, {
       send: (input) => this.send(input),
       stop: () => cancel(this.id, this.last.key),
+      members: (nodes) => this.welcome.show(nodes),
     }, signal);
     this.thread.append(this.composer.element);
     onChange((id) => id === this.id && this.redraw(), signal);

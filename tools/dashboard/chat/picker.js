@@ -8,7 +8,8 @@ import { icon } from '../icons.js';
 import { member, namesInRoster, oneWord } from '../names.js';
 
 const COUNCIL = '*', OTHER = '?';  // values of the menu, which no member's name can equal
-const SHORT_QUESTION_BYTES = 200;
+// The price follows the length in steps, so that most keystrokes need no request.
+const MIN_BYTES = 200, STEP_OF_LENGTH = 1.1;
 
 const entryOf = ({ name, model_family: model }) => ({ name, model: model ?? null });
 const isSame = (a, b) => a.name === b.name && a.model === b.model;
@@ -33,12 +34,15 @@ const optionOf = ({ value, label, price }) => h('option', { value }, [label, pri
 
 /** Its `button` opens the `menu`, which has the whole council and each model. Its `panel` has a box for each member. */
 export class MemberPicker {
-  /** changed(isSolo) runs after the user has changed `choice`. `isSolo`: the user has clicked one model of the menu. */
-  constructor(choice, changed, signal) {
-    Object.assign(this, { changed, signal, nodes: [], prices: null, boxes: new Map() });
+  /**
+   * on.changed(isSolo) runs after the user has changed `choice`. `isSolo`: the user has clicked one model of the menu.
+   * on.members(nodes) receives the members that the user may ask.
+   */
+  constructor(choice, on, signal) {
+    Object.assign(this, { on, signal, nodes: [], bytes: MIN_BYTES, prices: null, boxes: new Map() });
     // With `onchange`, the form's earlier `input` would draw the old choice again.
     this.menu = h('select', {
-      'aria-label': 'Model', title: 'The model, and the estimated price of a short question', oninput: () => this.onMenu(),
+      'aria-label': 'Model', title: 'The model, and the estimated price of the next answer', oninput: () => this.onMenu(),
     });
     // A closed <select> cuts the end of its text, which is the price. So it lies invisibly above this copy.
     this.shown = h('span', { class: 'chosen-model', 'aria-hidden': 'true' });
@@ -58,12 +62,21 @@ export class MemberPicker {
     this.drawMenu();
   }
 
+  /** `bytes`: of the conversation with the next question. */
+  setLength(bytes) {
+    const next = Math.max(bytes, MIN_BYTES);
+    if (Math.max(next / this.bytes, this.bytes / next) < STEP_OF_LENGTH) return;
+    this.bytes = next;
+    if (this.nodes.length > 0) this.loadPrices();
+  }
+
   /** Reads the members and their prices again. */
   async load() {
     try {
       const { data, node: { shared }, key_members: permitted } = await get('/v1/nodes', this.signal);
       const mayAsk = ({ name }) => !permitted || permitted.some((one) => one.name === name);
       Object.assign(this, { nodes: data.filter((node) => (node.worker || node.evaluator) && mayAsk(node)), shared });
+      this.on.members(this.nodes);
       this.drawPanel();
       this.set(this.choice);
     } catch (error) {
@@ -71,7 +84,14 @@ export class MemberPicker {
       fill(this.panel, errorNotice(error, () => this.load()));
       return;
     }
-    this.prices = await getOnce(`/v1/estimates?question_bytes=${SHORT_QUESTION_BYTES}`, this.signal).catch(() => null);
+    await this.loadPrices();
+  }
+
+  // The node assumes answers as long as its recent ones.
+  async loadPrices() {
+    const { bytes } = this, prices = await getOnce(`/v1/estimates?question_bytes=${bytes}`, this.signal).catch(() => null);
+    if (bytes !== this.bytes) return;
+    this.prices = prices;
     this.drawMenu();
   }
 
@@ -79,14 +99,14 @@ export class MemberPicker {
     const { value } = this.menu, node = this.nodes.find(({ name }) => name === value);
     if (value === OTHER) return;
     this.set(value === COUNCIL ? null : [entryOf(node)]);
-    this.changed(value !== COUNCIL);
+    this.on.changed(value !== COUNCIL);
   }
 
   // An empty choice is an error. It must not mean the whole council, because the question can be private.
   onBox() {
     this.set([...this.boxes].filter(([, box]) => box.checked).map(([entry]) => entry));
     this.panel.querySelector('.notice')?.remove();
-    this.changed(false);
+    this.on.changed(false);
   }
 
   drawMenu() {

@@ -66,6 +66,13 @@ const STOPPED_NOTE = '[The user has stopped this answer.]';
 export const answerText = ({ answer, chosen, copied, kept }) =>
   chosen?.text ?? copied ?? (answer ? withCalls(answer.text, answer.calls) : kept ?? '');
 
+// Models count about 1,500 tokens for a picture, as for a text of this size.
+const PICTURE_AS_BYTES = 5000;
+
+/** The bytes that a turn adds to a request, for an estimate of its price. */
+export const sizeOf = (turn) =>
+  new Blob([turn.text, answerText(turn), ...turn.files.map(({ text = '' }) => text)]).size + PICTURE_AS_BYTES * picturesOf(turn).length;
+
 export const hasReply = ({ answer, chosen, copied }) => Boolean(answer ?? chosen ?? copied);
 
 /** Whether the next question must wait for this turn. `turn` can be undefined. */

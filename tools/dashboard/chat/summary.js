@@ -1,4 +1,4 @@
-// The line under an answer, and what it opens: the proof, and all answers if no board has them.
+// The line under an answer, and what it opens: the scoreboard, the proof, and all answers if no tabs have them.
 
 import { boardView, decisionFindings } from '../scoreboard_view.js';
 import { levelLine } from '../confidence_view.js';
@@ -113,13 +113,9 @@ const missingAnswers = (report) => withMissing(report).answers.filter(({ usable 
   .map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', namesInProof(report)(name),
     abstain ? [': ', words(abstain.detail || abstain.reason)] : '.'));
 
-// A call must not enter the conversation against the judges.
-const continueFrom = ({ name, model, text, toolCalls }, choose) => Boolean(choose) && text !== '' && toolCalls.length === 0 &&
+/** A button, unless the answer has a call, which must not enter the conversation against the judges. choose(): as for DraftCard. */
+export const continueFrom = ({ name, model, text, toolCalls }, choose) => Boolean(choose) && text !== '' && toolCalls.length === 0 &&
   continueButton(name, () => choose({ member: name, model: oneWord(model), text }));
-
-/** The board, whose rows open the answers. `shown`: the author of the answer that the turn shows. choose(): as for DraftCard. */
-export const boardWithAnswers = (report, shown, choose) =>
-  boardView(report, { markdown, actionOf: (answer) => answer.name !== shown && continueFrom(answer, choose) });
 
 // `isFinal`: the winner of this report is the council's answer. `choice`: {chosen, choose, isHidden}; a check
 // has no `choose`, and a revision can hide the council's answer.
@@ -154,11 +150,13 @@ function answerCards(report, label, isFinal, { chosen, choose, isHidden }) {
 function comparison({ report, first }, choice) {
   if (report.review) return missingAnswers(report);
   if (report.isCheck) return answerCards(report, 'The members\' own answers', false, choice);
-  // A board's rows have the answers, but cannot mark the user's choice.
+  // Tabs and a board's rows have the answers, but cannot mark the user's choice.
   const merged = first !== report, hasRows = report.signaturesChecked && !choice.chosen && !choice.isHidden;
+  const actionOf = (answer) => continueFrom(answer, choice.choose);
   return [
+    hasRows && report.explanation.board && [h('h3', {}, 'Scoreboard'), h('div', { class: 'judged' }, boardView(report, { hasTexts: false }))],
     merged && [mergeNotice(report.merge)?.[0], hasRows && first.explanation.board
-      ? [h('h3', {}, 'The first pass'), h('div', { class: 'judged' }, boardWithAnswers(first, null, choice.choose), decisionFindings(first))]
+      ? [h('h3', {}, 'The first pass'), h('div', { class: 'judged' }, boardView(first, { markdown, actionOf }), decisionFindings(first))]
       : answerCards(first, 'Answers of the first pass', false, choice)],
     !(hasRows && report.explanation.board) && answerCards(report, merged ? 'Merged answers' : 'All answers', true, choice),
   ];
@@ -220,7 +218,8 @@ function proofInWords(checked, checkAgain) {
 export function summaryLine(turn, on, signal) {
   const { answer, chosen } = turn;
   let checked = null, compared = null;
-  const head = h('summary', {}), compare = h('div', {}), proof = h('div', { class: 'proof-note' });
+  // The event `toggle` comes later than a click, and the line above the answer scrolls to the drawn board.
+  const head = h('summary', { onclick: () => draw(true) }), compare = h('div', {}), proof = h('div', { class: 'proof-note' });
   const element = h('details', { class: 'summary', ontoggle: toggled }, head,
     h('div', { class: 'opened' }, compare,
       !answer.firstRound && answer.mergeText && h('p', { class: 'hint' }, words(answer.mergeText),
@@ -233,8 +232,8 @@ export function summaryLine(turn, on, signal) {
     draw();
     if (element.open) element.scrollIntoView({ block: 'nearest' });
   }
-  function draw() {
-    if (!element.open || !checked || checked.state === 'invalid' || compared === checked || isUnjudged(turn)) return;
+  function draw(isOpen = element.open) {
+    if (!isOpen || !checked || checked.state === 'invalid' || compared === checked || isUnjudged(turn)) return;
     compared = checked;
     fill(compare, checked.report ? comparison(checked, { chosen, choose: on.choose, isHidden: isUnrevised(turn) })
       : comparisonOfNode(factsOf(answer, checked)));

@@ -1,7 +1,7 @@
 // One question of a conversation, with its progress, answer or error.
 
 import { checkView, checkWarning, outcomeBadge } from '../check_view.js';
-import { confidenceWarning, objectionCount, summaryView } from '../confidence_view.js';
+import { confidenceWarning } from '../confidence_view.js';
 import { errorNotice, fill, h, longText, notice, onRequest, words } from '../dom.js';
 import { copyButton, icon, iconButton } from '../icons.js';
 import { objectionsInWords, withheldNotice } from '../explanation.js';
@@ -11,9 +11,11 @@ import { markdown } from '../markdown/view.js';
 import { member, namesInRoster } from '../names.js';
 import { onTrustChange } from '../own_council.js';
 import { byCause } from '../trouble.js';
+import { answerTabs } from './answer_tabs.js';
 import { AskedView } from './asked.js';
 import { DraftCard } from './draft_card.js';
-import { foldedBoard, headline } from './headline.js';
+import { headline } from './headline.js';
+import { findingsAround } from './objections.js';
 import { progress } from './progress.js';
 import { consentButtons, consentNotice } from './receivers.js';
 import { answerText, canBeChecked, isAwaited, isCheck, isRemembered, isSolo, isUnrevised } from './request.js';
@@ -38,7 +40,7 @@ const callList = (calls) => calls.map((call) =>
 const distrust = (what, { reason }) =>
   notice('error', h('p', { role: 'alert' }, h('strong', {}, `Do not trust this ${what}. `), words(reason)));
 
-const warning = (facts, checked, count) => (checked?.state === 'invalid' ? distrust('answer', checked) : confidenceWarning(facts, count));
+const warning = (facts, checked) => (checked?.state === 'invalid' ? distrust('answer', checked) : confidenceWarning(facts));
 
 function calls({ answer }, { assurance, proposed, who }) {
   if (!assurance?.withheld) {
@@ -282,7 +284,8 @@ export class TurnView {
 
   answer(turns, signal) {
     const turn = turns.at(-1), { text, incomplete, interrupted, facts } = turn.answer;
-    const above = h('div', { class: 'above' }), below = h('div', {}), findings = h('div', {}), absences = h('div', {});
+    const above = h('div', { class: 'above' }), objection = h('div', { class: 'objection' }), tabs = h('div', { class: 'tabs' });
+    const below = h('div', {}), findings = h('div', {}), absences = h('div', {}), own = h('div', { class: 'own-answer' });
     const choice = turn.chosen && this.choice(turn), said = !choice && this.said(text);
     let showAbove;
     onTrustChange(() => showAbove(), signal);
@@ -290,27 +293,33 @@ export class TurnView {
       const known = factsOf(turn.answer, checked), hasLine = hasHeadline(turn, known);
       choice?.show(checked);
       // The confidence and the other results describe the council's answer.
-      showAbove = () => fill(above, hasLine ? headline(known, checked, this.reply) : (!choice || checked?.state === 'invalid') &&
-        warning(known, checked, objectionCount(known.summary, findings, known.confidence?.judged)));
+      showAbove = () => fill(above, hasLine ? headline(known, checked, this.reply) : (!choice || checked?.state === 'invalid') && warning(known, checked));
       showAbove();
+      const { strongest, rest } = choice ? {} : findingsAround(known, checked?.report, this.on.revise);
+      fill(objection, strongest);
+      own.hidden = false;
+      fill(tabs, !choice && known.hasBoard && known.answers > 1 && answerTabs(checked.report, own, this.on.choose));
       fill(below, !choice && calls(turn, known));
       fill(absences, absenceHints(turn, hasLine));
-      const { revise } = this.on, { summary, who, winner } = known;
-      fill(findings, !choice && (known.hasBoard ? foldedBoard(checked.report, known, this.on) : summaryView(summary, who, { winner, revise })),
-        isAccepted(turn.chosen, checked) && proposalFindings(checked));
+      fill(findings, rest, isAccepted(turn.chosen, checked) && proposalFindings(checked));
       if (said && checked?.report?.review) fill(said, findingsView(checked.report.review, known.who));
     };
     const line = this.verifiedLine(turns, show, signal);
-    return [
-      above, choice?.element, said, below,
+    const ofText = [
+      choice?.element, said, below,
       answerText(turn) === '' && !facts.assurance && h('p', { class: 'hint' }, 'The answer is empty.'),
       !choice && INCOMPLETE.has(incomplete) && h('p', { class: 'hint' }, INCOMPLETE.get(incomplete)),
+      findings,
+    ];
+    return [
+      // A solo has no tabs, and its text must stay in its place.
+      above, objection, tabs, this.solo ? ofText : fill(own, ofText),
       interrupted && h('p', { class: 'hint' }, 'The request was interrupted, so this is the answer of its first round.'),
       turn.omitted > 0 && h('p', { class: 'hint', 'data-warning': 'pictures_omitted' },
         `This conversation has too many pictures, so the models did not see the first ${plural(turn.omitted, 'picture')}.`),
       absences,
       nodeWarnings(turn.answer),
-      findings, line,
+      line,
     ];
   }
 }
