@@ -84,7 +84,7 @@ def each_kind_of_turn(page):
         number = turns.count()
         turn = send(page, text)
         seen[kind] = {"turn": number, "answer": answer(turn), "level": level_of(turn)}
-    turn.get_by_role("button", name="revise it").click()
+    turn.get_by_role("button", name="revise").click()
     revision = turns.nth(number + 1)
     revision.get_by_role("button", name="Accept").click()
     revision.locator("[data-choice=proposal]").wait_for()

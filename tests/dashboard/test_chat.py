@@ -139,7 +139,7 @@ class Chat(ChatTest):
         self.assertGreater(sum(fault in merged for fault in FAULTS), 1)
         self.assertIn("merged", turn.locator(".verdict-line").inner_text())
         turn.locator(".summary > summary").click()
-        turn.locator(".opened .board").wait_for()
+        turn.locator(".opened .board").first.wait_for()
         self.assertEqual([turn.locator(one).count() for one in (".board", ".other-answer")], [2, 0])
         page.screenshot(path=self.screenshots() / "chat-merged.png", full_page=True)
         turn.get_by_role("link", name="Open the round").click()

@@ -1,16 +1,31 @@
-"""The board, the trouble and the keys of the chat, in a council whose roster names its models."""
+"""The tabs, deletion, trouble and keys of the chat, in a council whose roster names its models."""
 
 import http.client
+import json
 import pathlib
 import tempfile
 import unittest
 
 from board_scenes import MODELS, Stage, name_models
-from chats import ChatTest, answer, choose, menu, press, price_in, question, send, wait_until_loaded
+from chats import (
+    ChatTest,
+    answer,
+    choose,
+    delete,
+    menu,
+    open_board,
+    press,
+    price_in,
+    question,
+    send,
+    wait_until_loaded,
+)
+from chats import edit as edit_question
 from fake_model import ANSWER, JUDGE
 from pages import FAINT_TEXTS
 from programs import program
 from releases import edit
+from stored_chat import stored_in
 
 TOP = "(element) => element.getBoundingClientRect().top"
 TRIPS = [
@@ -23,6 +38,14 @@ TRIPS = [
 TRANSFERS = """() => [...performance.getEntriesByType('navigation'),
   ...performance.getEntriesByType('resource')].filter(({ name }) => !name.includes('/v1/'))
   .map(({ name, transferSize }) => [name, Math.max(0, transferSize - 300)])"""
+# The share of red in each background, compared with green.
+REDNESS = """(marks) => marks.map((mark) => {
+  const canvas = new OffscreenCanvas(1, 1).getContext('2d');
+  canvas.fillStyle = getComputedStyle(mark).backgroundColor;
+  canvas.fillRect(0, 0, 1, 1);
+  const [red, green] = canvas.getImageData(0, 0, 1, 1).data;
+  return [parseFloat(mark.textContent), red / green];
+})"""
 STALLED_PARSER = "window.Worker = class { postMessage() {} };"
 
 
@@ -52,39 +75,59 @@ class Board(ChatTest):
         super().prepare()
         name_models(cls.cluster)
 
-    def test_the_board_and_the_objection_follow_the_line_and_the_answer(self):
+    def test_the_objection_and_the_tabs_stand_between_the_line_and_the_answer(self):
         scores = [[19, 18, 18, 1], [17, 17, 17, 2], [16, 15, 17, 2], [6, 7, 6, 20]]
         self.models.play(TRIPS, scores, {(0, 3): "It is 43.", 3: "Divides wrongly."})
         page = self.chat(viewport={"width": 390, "height": 844})
+        models = page.locator(".council .member")
+        models.first.wait_for()
+        self.assertEqual(models.all_inner_texts(), MODELS[:4])
         answer(turn := send(page, "A train covers 92 km at 80 km/h. How long does it take?"))
-        parts = "[data-level]", ".said", ".board", ".objections", ".cost"
+        parts = "[data-level]", ".strongest", "[role=tablist]", ".said", ".cost"
         tops = [turn.locator(one).evaluate(TOP) for one in parts]
         self.assertEqual(tops, sorted(tops))
-        self.assertEqual(turn.locator("[data-wins] .member").inner_text(), MODELS[0])
+        self.assertFalse(models.first.is_visible() or turn.locator(".board").is_visible())
+        tabs = turn.get_by_role("tab")
+        self.assertEqual(tabs.locator(".member").all_inner_texts(), MODELS[:4])
+        standings = [tab.get_attribute("data-standing") for tab in tabs.all()]
+        self.assertEqual(standings, ["winner", "same", "same", "other"])
+        shown = [score for score, _ in tabs.locator(".mark").evaluate_all(REDNESS)]
+        self.assertEqual([round(score) for score in shown], [18, 17, 15, 6])
+        self.assertRegex(turn.locator(".strongest").inner_text(), f"{MODELS[3]}.*It is 43")
+        self.assertRegex(turn.locator(".other-judges").inner_text(), "19 of 20 overall.*18.*18")
+        page.set_viewport_size({"width": 1120, "height": 620})
+        page.evaluate("scrollTo(0, 0)")
+        page.mouse.move(0, 0)
+        page.screenshot(path=self.screenshots() / "chat-light.png")  # for docs/images
+        page.set_viewport_size({"width": 390, "height": 844})
+
+        board = open_board(turn)
+        self.assertEqual(board.locator("[data-wins] .member").inner_text(), MODELS[0])
         self.assertNotRegex(turn.inner_text(), "alice|bob|carol|dave")
-        objections = turn.locator(".objections").inner_text()
-        self.assertRegex(objections, rf"(?s){MODELS[0]}'s .*It is 43.*19 of 20 overall.*18.*18")
+        # A lower score is never greener, also if its judge objects.
+        marks = board.locator(".mark:not([data-left-out])")
+        redness = [red for _, red in sorted(marks.evaluate_all(REDNESS))]
+        self.assertEqual(redness, sorted(redness, reverse=True))
+        self.assertTrue(redness[0] > 1 > redness[-1], redness)
         self.assertIn("overall): Divides wrongly.", turn.locator(".board .reason").inner_text())
         self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), 390)
         box = turn.locator(".board .table-box")
         self.assertEqual(box.evaluate("(box) => box.scrollWidth - box.clientWidth"), 0)
         self.assertEqual(page.evaluate(FAINT_TEXTS), [])
-        page.set_viewport_size({"width": 1120, "height": 990})
-        page.evaluate("scrollTo(0, 0)")
-        page.screenshot(path=self.screenshots() / "chat-light.png")  # for docs/images
 
         page.route("**/bundle", lambda route: route.fulfill(body=b"no proof"))
         page.reload()
         turn.locator("[data-mark=invalid]").wait_for()
-        self.assertEqual(turn.locator(".board").count(), 0)
+        self.assertEqual(turn.locator(".board, .strongest, [role=tab]").count(), 0)
 
     def test_a_rejected_answer_has_one_banner_and_all_objections_on_request(self):
-        self.models.play([(f"It is {i}.", f"{i}") for i in range(4)], [[3, 4, 5, 6], [1], [1], [1]])
+        self.models.play([(f"It is {i}.", f"{i}") for i in range(4)], [[4, 5, 3, 6], [1], [1], [1]])
         page = self.chat(viewport={"width": 390, "height": 844})
         answer(turn := send(page, "Why " * 30))
         self.assertEqual(turn.locator(".verdict-line, .confidence, .objection-count").count(), 1)
+        self.assertEqual(turn.locator(".strongest .member").inner_text(), MODELS[2])
         turn.locator(".objections summary").press("Enter")
-        self.assertEqual(turn.locator(".objections .remark:visible").count(), 4)
+        self.assertEqual(turn.locator(".objections .remark:visible").count(), 3)
         self.assertEqual(page.evaluate(FAINT_TEXTS), [])
         # Requests for a check or a repair quote a question as its title does.
         self.assertEqual(page.locator("li a", has_text="Why Why").text_content().count("…"), 1)
@@ -133,6 +176,109 @@ class Board(ChatTest):
         page.reload()
         solos.filter(has_text="without thinking").nth(1).wait_for(state="attached")
 
+    def test_the_menu_prices_the_conversation_and_the_typed_question(self):
+        page, long = self.chat(), "Read this. " * 4000
+
+        def price_above(minimum):
+            script = """(minimum) => document.querySelector('.chosen-model .faint')
+              ?.textContent.match(/[\\d.]+/)[0] > minimum"""
+            page.wait_for_function(script, arg=minimum)
+            return price_in(page.locator(".chosen-model").inner_text())
+
+        answer(send(page, "Why?"))
+        short = price_above(0)
+        question(page).fill(long)
+        promised = price_above(3 * short)
+        answer(turn := send(page, long))
+        cost = price_in(turn.locator(".cost").inner_text())
+        self.assertAlmostEqual(promised, cost, delta=cost / 2)
+        page.reload()
+        self.assertAlmostEqual(price_above(0), cost, delta=cost / 2)
+
+    def test_each_draft_grows_in_its_column_and_a_retry_replaces_it(self):
+        pieces = [(node, *piece) for piece in [(0, "One"), (1, " two")] for node in range(4)]
+        pieces += [(1, 0, ""), (1, 0, "Anew"), (1, 1, " now"), (2, 0, ""), (3, 1, " three")]
+        events = [
+            {"type": "draft", "node": node, "append": bool(more), "text": text, "complete": False}
+            for node, more, text in pieces
+        ]
+        stream = "".join(f"data: {json.dumps(one)}\n\n" for one in events)
+        page = self.chat()
+        page.route("**/events?*", lambda route: route.fulfill(status=204))
+        page.route("**/events?*", lambda route: route.fulfill(body=stream), times=1)
+        self.hold_answers()
+        turn = send(page, "Count.")
+        drafts = turn.locator(".other-text:visible")
+        for text in "Anew now", "One two three":
+            drafts.locator("p", has_text=text).wait_for()
+        self.assertEqual(drafts.all_inner_texts(), ["One two", "Anew now", "One two three"])
+        self.assertEqual(len({one.evaluate(TOP) for one in drafts.all()}), 1)
+        self.assertEqual(turn.get_by_role("button", name="Continue from").count(), 0)
+        self.models.release()
+        answer(turn)
+
+    def stopped(self, page, text):
+        self.hold_answers()
+        turn = send(page, text)
+        turn.locator(".other-answer").first.wait_for()
+        with page.expect_response("**/cancel"):
+            press(page, "Stop")
+        self.models.release()
+        return turn
+
+    def test_delete_removes_exactly_the_rounds_that_the_conversation_has_asked(self):
+        self.ask("copied", "Of another program")
+        self.known = self.round_ids()
+        page = self.visit("copied", failing_requests=True)
+        press(page, "Continue in the chat")
+        page.locator(".turn .said").wait_for()
+        # The edit drops the stopped turn, and the second one keeps a version.
+        edit_question(turn := self.stopped(page, "A secret"), "No secret")
+        answer(turn)
+        edit_question(turn, "Other words")
+        answer(turn)
+        press(turn, "Ask again")
+        answer(page.locator(".turn").nth(2))
+        self.hold_answers()
+        send(page, "Still running").locator(".other-answer").first.wait_for()
+        asked = self.round_ids() - self.known
+        self.assertEqual(len(asked), 5)
+
+        # A reload interrupts the first attempt, so its rounds are absent in the second one.
+        other_tab, last = page.context.new_page(), stored_in(page)["conversations"][0]["turns"][-1]
+        other_tab.goto(f"{self.server.origin}/#/chat")
+        path = f"**/v1/rounds/{last['rounds'][0]}"
+        other_tab.route(path, lambda route: None)
+        with other_tab.expect_request(path):
+            delete(other_tab)
+        page.locator(".turn[data-state=stopped]").wait_for()
+        other_tab.close()
+        page.reload()
+        deleted = delete(page)
+        page.wait_for_url("**/#/chat")
+        self.assertEqual(sorted(deleted), sorted(asked))
+        self.assertEqual(self.round_ids(), self.known)
+        self.assertEqual(stored_in(page), {"conversations": [], "titles": []})
+
+    def test_removing_the_only_turn_deletes_its_round(self):
+        turn = self.stopped(page := self.chat(failing_requests=True), "A secret")
+        page.once("dialog", lambda dialog: dialog.accept())
+        # A proxy's 404 does not show that the round is absent.
+        page.route(
+            lambda url: url.split("/")[-2] == "rounds",
+            lambda route: (
+                route.fulfill(status=404) if route.request.method == "DELETE" else route.fallback()
+            ),
+        )
+        press(turn, "Remove")
+        again = page.locator(".deletions [name=again]")
+        again.wait_for()
+        self.assertEqual(self.new_rounds(), 1)
+        page.unroute_all()
+        again.click()
+        page.wait_for_url("**/#/chat")
+        self.assertEqual((self.new_rounds(), stored_in(page)["titles"]), (0, []))
+
     def test_the_browser_keeps_the_page_s_files_and_no_reply_of_the_api(self):
         page = self.chat()
         self.assertGreater(sum(size for _, size in page.evaluate(TRANSFERS)), 100_000)
@@ -156,18 +302,25 @@ class Board(ChatTest):
             self.assertEqual(get(path, tag)[0], status, path)
         self.assertEqual(get("/v1/nodes", "*")[1]["Cache-Control"], "no-store")
 
-    def test_a_dead_judge_is_offline_and_then_named(self):
+    def test_a_dead_judge_is_offline_and_named_and_prevents_a_deletion(self):
         self.cluster.nodes[3].kill()
         self.addCleanup(self.cluster.start, self.cluster.nodes[3:])
         self.models.hold(1, JUDGE)
-        turn = send(self.chat(), "Why?")
+        turn = send(page := self.chat(failing_requests=True), "Why?")
         turn.locator("[data-state=scoring]").first.wait_for()
         self.assertIn(MODELS[3], turn.locator("[data-state=offline]").inner_text())
         self.models.release()
         answer(turn)
         self.assertEqual(turn.locator(".verdict-line").inner_text().count(MODELS[3]), 1)
         self.assertEqual(turn.locator(".absence").count(), 0)
-        self.assertEqual(turn.locator(".board .absent .member").inner_text(), MODELS[3])
+        self.assertEqual(open_board(turn).locator(".absent .member").inner_text(), MODELS[3])
+
+        delete(page)
+        self.assertIn("dave", page.locator(".deletions [role=alert]").inner_text())
+        self.assertEqual(len(stored_in(page)["titles"]), 1)
+        page.locator(".deletions [name=browser]").click()
+        page.wait_for_url("**/#/chat")
+        self.assertEqual((self.new_rounds(), stored_in(page)["titles"]), (1, []))
 
 
 class Trouble(ChatTest):

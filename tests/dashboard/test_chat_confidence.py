@@ -38,13 +38,10 @@ class Confidence(ChatTest):
         return self.findings(within)
 
     def findings(self, within):
-        findings, text = within.locator(".judged"), within.locator(".said")
-        if "#/chat" in text.page.url:  # a round's page has them side by side
-            self.assertGreater(findings.bounding_box()["y"], text.bounding_box()["y"])
-        return findings.inner_text()
+        return "\n".join(within.locator(".strongest, .answer-tabs, .judged").all_inner_texts())
 
     def open_round(self, turn, link="Open the round"):
-        turn.locator(".summary > summary").click()
+        turn.locator(".verdict-line").click()
         turn.get_by_role("link", name=link).click()
         turn.page.get_by_role("heading", name="Certificate").wait_for()
         return turn.page
@@ -64,8 +61,8 @@ class Confidence(ChatTest):
         page = self.chat()
         for scene, level in ("agreed", "high"), ("hourly", "medium"):
             turn = self.play(page, scene, level)
-            self.assertEqual(turn.locator(".notice").count(), 0)
-        self.assertIn("5 mg hourly", turn.locator(".board").inner_text())
+            self.assertEqual(turn.locator(".notice, .strongest").count(), 0)
+        self.assertIn("5 mg hourly", turn.get_by_role("tablist").inner_text())
         years = self.warning(self.play(page, "divided", "low"))
         self.assertEqual(sum(year in years for year in ("1648", "1658", "1635")), 3, years)
         turn = self.play(page, "dose", "rejected")
@@ -75,11 +72,14 @@ class Confidence(ChatTest):
         self.assertIn(DANGER, self.warning(self.open_round(turn)))
         page = self.visit("rounds")
         page.locator("[data-level]").first.wait_for()
+        page.locator(".conversation button").first.click()
+        page.locator(".conversation").first.wait_for(state="detached")
+        page.locator("[data-level]").nth(3).wait_for()
         levels = page.locator("[data-level]").all_inner_texts()
         self.assertEqual(levels[:4], ["rejected", "low", "medium", "high"])
         self.pictures(page, "rounds-levels")
 
-    def test_each_objection_stands_below_an_agreed_answer(self):
+    def test_each_objection_stands_beside_an_agreed_answer(self):
         page = self.chat()
         for level, objections in ("high", {1: 14}), ("medium", {0: 12, 2: 5}):
             turn = self.play(page, "drugs", level, objections=objections)

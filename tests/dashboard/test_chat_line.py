@@ -1,4 +1,4 @@
-"""The line above a council's answer, and the folded board below it.
+"""The line above a council's answer, and the tabs below it.
 
 The screens on which eight long answers arrive go to the folder of screenshots, as arriving-*.png.
 The environment variable DECENTD_E2E_SEED selects other questions, texts and roles."""
@@ -65,8 +65,9 @@ class LineTest(ChatTest):
         name_models(cls.cluster)
 
     def arrives(self, scene, scores, differing=(), filler=""):
-        """Asks at both widths, and returns the level, the tone, the parts, and whether the board is
-        open. `differing`: the members with the other result. `filler`: ends the last answer."""
+        """Asks at both widths, and returns the level, the tone, the parts, and the number of
+        tabs with another result. `differing`: the members with the other result. `filler`: ends
+        the last answer."""
         rng = random.Random(f"{SEED} {scene}")
         question, *results = rng.choice(TOPICS)
         answers = [(essay(rng, one), one) for one in (results[i in differing] for i in range(4))]
@@ -85,34 +86,35 @@ class LineTest(ChatTest):
             self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), size["width"])
             self.assertEqual(page.evaluate(FAINT_TEXTS), [])
             level = turn.locator("[data-level]").get_attribute("data-level")
-            seen.append((level, tone_of(turn), parts_of(turn), turn.locator(".board").is_visible()))
+            rivals = turn.locator("[role=tab][data-standing=other] q").count()
+            seen.append((level, tone_of(turn), parts_of(turn), rivals))
             page.close()
         self.assertEqual(seen[0], seen[1])
-        level, tone, self.parts, is_open = seen[0]
-        return level, tone, list(self.parts), is_open
+        level, tone, self.parts, rivals = seen[0]
+        return level, tone, list(self.parts), rivals
 
 
 class DefaultRule(LineTest):
     def test_unanimous_answers_arrive_green_also_after_a_tie(self):
         for scene, scores in ("unanimous", [[19], [18], [17], [17]]), ("tie", [[18]] * 4):
-            self.assertEqual(self.arrives(scene, scores), ("high", "ok", ["cause"], False))
+            self.assertEqual(self.arrives(scene, scores), ("high", "ok", ["cause"], 0))
 
     def test_another_result(self):
         seen = self.arrives("other-result", [[19], [18], [7], [17]], differing=[2])
-        self.assertEqual(seen, ("medium", "plain", ["cause", "rivals"], True))
+        self.assertEqual(seen, ("medium", "plain", ["cause", "rivals"], 1))
         self.assertRegex(self.parts["cause"] + self.parts["rivals"], '^3 of 4 .*"1 ')
 
     def test_an_objection_under_high_is_not_green(self):
         seen = self.arrives("objection", [[19, 19, 13, 19], [17], [16], [16]])
-        self.assertEqual(seen, ("high", "warn", ["cause", "objections"], True))
+        self.assertEqual(seen, ("high", "warn", ["cause", "objections"], 0))
 
     def test_all_answers_are_rejected(self):
         seen = self.arrives("rejected", [[6], [5], [4], [3]])
-        self.assertEqual(seen, ("rejected", "error", ["objections"], True))
+        self.assertEqual(seen, ("rejected", "error", ["objections"], 0))
 
     def test_an_answer_that_is_too_long(self):
         seen = self.arrives("too-long", [[19], [18], [17], [17]], filler=" And so on." * 7000)
-        self.assertEqual(seen, ("high", "ok", ["cause", "unread"], True))
+        self.assertEqual(seen, ("high", "ok", ["cause", "unread"], 0))
         self.assertIn(MODELS[3], self.parts["unread"])
 
     def test_three_short_turns_stay_small(self):
@@ -120,9 +122,9 @@ class DefaultRule(LineTest):
         self.models.play([(f"Canberra{'!' * i}.", "Canberra") for i in range(4)], [[18]] * 4)
         for _ in range(3):
             answer(send(page, "The capital of Australia?"))
-        boxes = [one.bounding_box() for one in page.locator(".verdict-line, .decision").all()]
+        boxes = [one.bounding_box() for one in page.locator(".verdict-line, .answer-tabs").all()]
         self.assertEqual(len(boxes), 6)
-        self.assertLessEqual(sum(box["height"] for box in boxes), 240)
+        self.assertLessEqual(sum(box["height"] for box in boxes), 270)
         page.evaluate("scrollTo(0, 0)")
         page.screenshot(path=self.screenshots() / "chat-short.png")
 
@@ -134,6 +136,25 @@ class DefaultRule(LineTest):
         page = self.chat(viewport=PHONE)
         answer(turn := send(page, "Is it?"))
         self.assertIn('"<b>yes</b>"', parts_of(turn)["cause"])
+        turn.locator(".verdict-line").focus()
+        for key, member in ("Tab", "alice"), ("ArrowLeft", "dave"), ("Home", "alice"):
+            page.keyboard.press(key)
+            tab = turn.locator("[role=tab][aria-selected=true]:focus")
+            self.assertEqual(tab.get_attribute("data-agent"), member)
+            self.assertEqual(turn.locator(".not-chosen").count(), member != "alice")
+        page.keyboard.press("ArrowRight")
+        panel = turn.get_by_role("tabpanel", name=MODELS[1])
+        panel.locator(".markdown table").wait_for()
+        self.assertEqual(turn.locator(".said:visible").count(), 1)
+        self.assertEqual(turn.get_by_role("button", name="Copy").count(), 1)
+        for size in PHONE, WIDE:
+            page.set_viewport_size(size)
+            self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), size["width"])
+            for scheme in "light", "dark":
+                page.emulate_media(color_scheme=scheme)
+                self.assertEqual(page.evaluate(FAINT_TEXTS), [])
+                page.screenshot(path=self.screenshots() / f"chat-tab-{scheme}-{size['width']}.png")
+        page.set_viewport_size(PHONE)
         turn.locator(".verdict-line").press("Enter")
         self.assertLess(turn.locator(".board .why").bounding_box()["y"], PHONE["height"] - 150)
         # All agree, so the board has one label, and neither letters nor their column.
@@ -141,18 +162,11 @@ class DefaultRule(LineTest):
         for key in "Tab", "Tab", "Enter":
             page.keyboard.press(key)
         row = turn.locator(".board [data-agent=bob]")
-        row.locator(".markdown table").wait_for()
         self.assertEqual(row.locator(".reasons dd", has_text="<script>").count(), 4)
         self.assertEqual(page.locator("main :is(img, script, b, .criterion)").count(), 0)
-        for size in PHONE, WIDE:
-            page.set_viewport_size(size)
-            self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), size["width"])
-            for scheme in "light", "dark":
-                page.emulate_media(color_scheme=scheme)
-                self.assertEqual(page.evaluate(FAINT_TEXTS), [])
-                turn.locator(".scores").evaluate("(element) => element.scrollIntoView()")
-                page.screenshot(path=self.screenshots() / f"chat-row-{scheme}-{size['width']}.png")
-        row.get_by_role("button", name="Continue from").press("Enter")
+        turn.get_by_role("tab", selected=True).focus()
+        for key in "Tab", "Enter":
+            page.keyboard.press(key)
         turn.locator("[data-choice=lost]").wait_for()
         self.assertEqual(turn.locator(".verdict-line").count(), 0)
         answer(send(page, "And then?"))
@@ -177,7 +191,7 @@ class DefaultRule(LineTest):
         page.route("**/bundle", lambda route: route.fulfill(body=b"no proof"))
         page.reload()
         self.assertEqual(mark(turn), "invalid")
-        self.assertEqual(turn.locator(".verdict-line, [data-level], .board").count(), 0)
+        self.assertEqual(turn.locator(".verdict-line, [data-level], [role=tab]").count(), 0)
         self.assertEqual(turn.get_by_role("alert").count(), 1)
 
     def test_a_dead_node_is_no_disagreement(self):
@@ -185,7 +199,7 @@ class DefaultRule(LineTest):
         dave.kill()
         self.addCleanup(self.cluster.start, [dave])
         seen = self.arrives("dead-node", [[19], [18], [17], [17]])
-        self.assertEqual(seen, ("medium", "plain", ["cause", "absent"], True))
+        self.assertEqual(seen, ("medium", "plain", ["cause", "absent"], 0))
         self.assertIn(MODELS[3], self.parts["absent"])
         self.assertNotIn("of 4", self.parts["cause"])
 
@@ -196,7 +210,7 @@ class PapersRule(LineTest):
     def test_a_judge_lies(self):
         scores = [[19, 18, 18, 1], [17, 17, 17, 2], [16, 15, 17, 2], [6, 7, 6, 20]]
         seen = self.arrives("lying-judge", scores, differing=[3])
-        self.assertEqual(seen, ("medium", "warn", ["cause", "rivals", "objections"], True))
+        self.assertEqual(seen, ("medium", "warn", ["cause", "rivals", "objections"], 1))
 
 
 if __name__ == "__main__":

@@ -28,7 +28,6 @@ class Ranking(ChatTest):
             line = turn.locator(".verdict-line[data-tone=plain]")
             self.assertNotRegex(line.inner_text(), ACCUSATIONS)
             line.click()
-            turn.locator(".summary > summary").click()
             self.assertEqual(turn.locator(".notice, .other-results, .disagreement").count(), 0)
         page.screenshot(path=self.screenshots() / "chat-unchecked.png", full_page=True)
         turn.get_by_role("link", name="Open the round").click()

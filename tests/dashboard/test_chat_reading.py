@@ -46,11 +46,11 @@ class Reading(ChatTest):
             turn = send(page, "How do I add?")
             answer(turn)
             page.evaluate("scrollTo(0, 0)")
-            line, objections = turn.locator(".verdict-line"), turn.locator(".objections")
+            line, objections = turn.locator(".verdict-line"), turn.locator(".strongest")
             self.assertRegex(line.locator("[data-part=objections]").inner_text(), "^3 ")
             self.assert_shown(line, 20)
             self.assertLess(line.bounding_box()["y"], turn.locator(".said").bounding_box()["y"])
-            self.assertLess(objections.evaluate(VISIBLE), 0)
+            self.assert_shown(objections, 30)
             self.picture(page, "objection-count")
             line.press("Enter")
             self.assert_shown(turn.locator(".board"), 200)
@@ -74,7 +74,7 @@ class Reading(ChatTest):
                 self.picture(page, f"follow-up-{pasted}")
                 self.models.resume_streams()
                 self.models.release()
-                self.assert_shown(turn.locator(".said"), 350)
+                self.assert_shown(turn.locator(".said"), 300)
                 self.assertGreater(turn.locator(".said").bounding_box()["y"], 0)
 
     def test_the_winner_does_not_move_a_reader_of_an_earlier_answer(self):

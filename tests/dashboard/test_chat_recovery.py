@@ -35,7 +35,7 @@ class Recovery(ChatTest):
         self.models.recover()
         answer(turn)
         turn.locator("[data-absent=carol]", has_text="no credit").wait_for()
-        turn.locator(".board .absent", has_text="carol").wait_for()
+        turn.locator("[data-part=absent]", has_text="carol").wait_for()
         self.assertEqual(turn.locator("[data-chosen]").count(), 0)
 
     def test_an_error_that_can_be_of_an_earlier_question_is_marked(self):

@@ -24,7 +24,7 @@ class Summary(ChatTest):
     def revise(self, turn, reloads=False):
         self.models.first_passes = 0
         self.hold_answers()
-        turn.get_by_role("button", name="revise it").click()
+        turn.locator(".strongest .revise").click()
         self.models.wait_for_held(0, ANSWER)
         if reloads:
             turn.page.get_by_text("p4").first.wait_for()
@@ -110,11 +110,11 @@ class Summary(ChatTest):
         for judge in range(4):
             self.models.entries[judge, 0] = 13, "<img src=a> **b**", f"way a in words {judge}"
         turn = self.asked(viewport={"width": 1920, "height": 1080})
-        self.assertEqual(turn.locator(".objections").inner_text().count("<img src=a> **b**"), 2)
-        self.assertRegex(turn.locator(".board").inner_text(), "(?s)rejected.*on page2")
-        turn.locator(".board th .unfold").last.click()
-        turn.locator(".read .markdown :is(pre, table)").first.wait_for()
-        self.assertGreater(turn.locator(".read .answer").bounding_box()["width"], 700)
+        self.assertEqual(turn.inner_text().count("<img src=a> **b**"), 2)
+        turn.get_by_role("tab", name="rejected").last.click()
+        turn.locator(".rival .markdown :is(pre, table)").first.wait_for()
+        self.assertIn("on page2", turn.locator(".rival .remark").inner_text())
+        self.assertGreater(turn.locator(".rival .said").bounding_box()["width"], 700)
         for width in 1920, 1200, 390:
             turn.page.set_viewport_size({"width": width, "height": 800})
             self.assertEqual(turn.page.evaluate("document.documentElement.scrollWidth"), width)
@@ -129,7 +129,7 @@ class Summary(ChatTest):
                 self.assertEqual(mark(revision), "valid")
                 self.assertEqual(self.pages(revision), [REVISED] * (number == REVISED))
                 self.assertEqual((self.new_rounds(), self.models.first_passes), (1, 0))
-                self.assertEqual(turn.page.get_by_role("button", name="revise it").count(), 0)
+                self.assertEqual(turn.page.locator(".revise:visible").count(), 0)
             answer(send(turn.page, "And?"))
             _, reply, _ = self.models.last_question["messages"]
             self.assertIn(page(number), reply["content"])

@@ -4,7 +4,7 @@ import random
 import unittest
 
 import test_random_rounds as rounds
-from chats import ChatTest, answer, send
+from chats import ChatTest, answer, open_board, send
 from councils import MEMBERS_FIRST, Answer, Council, entry, text_field
 from forge import ANSWERS
 from persuaded_judges import PersuadedJudges
@@ -59,10 +59,12 @@ class Pages(ChatTest):
         page = self.chat()
         turn = send(page, "When?")
         self.assertIn("1648", answer(turn))
-        scores = [text.strip("() !") for text in turn.locator(".mark").all_inner_texts()]
+        turn.get_by_role("tab", name="20.0").click()
+        self.assertEqual(turn.locator(".rival .note").count(), 1)
+        marks = open_board(turn).locator(".mark")
+        scores = [text.strip("() !") for text in marks.all_inner_texts()]
         self.assertEqual(scores, ["14.0"] * 12 + ["20.0"] * 4)
         self.assertEqual(turn.locator(".board .note").count(), 1)
-        turn.locator(".summary > summary").click()
         turn.get_by_role("link", name="Open the round").click()
         page.get_by_role("heading", name="Certificate").wait_for()
         self.assertEqual(page.locator(".badge", has_text="prefers another").count(), 4)
