@@ -39,6 +39,11 @@ bool ConversationLinks::Reply::Repeats(const Reply& answer) const {
 void ConversationLinks::Add(const RoundId& round, const Query& query, const CheckedBundle* proof,
                             Times times) {
   const ConversationDigests digests = DigestsOf(AskedMessages(query));
+  Round added{.id = round,
+              .times = times,
+              .is_merge = query.policy == kMergeModelName,
+              .is_automatic = query.policy == kAutoModelName,
+              .has_committee = query.committee != 0};
   for (const EarlierStep& step : digests.steps) {
     std::string text;
     std::vector<ToolCall> calls;
@@ -47,16 +52,9 @@ void ConversationLinks::Add(const RoundId& round, const Query& query, const Chec
       calls.insert(calls.end(), message.tool_calls.begin(), message.tool_calls.end());
     }
     const Reply reply = IsStoppedReply(step) ? Reply{.stopped = true} : ReplyOf(text, calls);
-    followers_[step.asked][reply][round] = times.started_unix_ms;
+    added.steps.push_back({step.asked, reply});
   }
-  if (IsCheck(query)) {
-    followers_[digests.asked][ReplyOf(query.parent->winner, {})][round] = times.started_unix_ms;
-  }
-  Round added{.id = round,
-              .times = times,
-              .is_merge = query.policy == kMergeModelName,
-              .is_automatic = query.policy == kAutoModelName,
-              .has_committee = query.committee != 0};
+  if (IsCheck(query)) added.steps.push_back({digests.asked, ReplyOf(query.parent->winner, {})});
   if (IsMergePass(query)) added.parent = query.parent->round;
   if (proof != nullptr && proof->aggregate) {
     const Delivery delivery = DeliveryOf(*proof);
@@ -82,43 +80,55 @@ bool ConversationLinks::IsFurtherPass(const Round& earlier, const Round& later) 
          (asks_all || earlier.withholds_call || earlier.answers.empty());
 }
 
-// Without an equal answer, only the latest earlier round can be meant. Each other round with these
-// messages is another conversation.
-void ConversationLinks::LinkReply(const std::vector<Round>& asked, const Reply& reply,
-                                  const std::map<RoundId, int64_t>& followers, Links& links) {
-  const auto is_repeated = [&](const Reply& answer) { return reply.Repeats(answer); };
-  bool has_answer = false;
-  for (const Round& round : asked) {
-    if (std::ranges::none_of(round.answers, is_repeated)) continue;
-    has_answer = true;
-    for (const auto& [follower, start] : followers) links.emplace_back(round.id, follower);
-  }
-  if (has_answer) return;
-  for (const auto& [follower, start] : followers) {
-    const Round* latest = nullptr;
-    for (const Round& round : asked) {
-      if (round.id != follower && round.times.started_unix_ms <= start) latest = &round;
+// Equal rounds can belong to different conversations, so only the latest earlier one counts. A
+// client can send a reply that no round has. Then only a round without answers can be meant.
+const ConversationLinks::Round* ConversationLinks::SourceOf(const Step& step,
+                                                            const Round& follower) const {
+  const auto asked = rounds_.find(step.asked);
+  if (asked == rounds_.end()) return nullptr;
+  const auto is_repeated = [&](const Reply& answer) { return step.reply.Repeats(answer); };
+  const Round *answered = nullptr, *latest = nullptr;
+  for (const Round& round : asked->second) {
+    if (round.id == follower.id) continue;
+    const bool is_earlier = round.times.started_unix_ms <= follower.times.started_unix_ms;
+    // A later round counts if it is the only source, because the clock can have gone back.
+    if ((is_earlier || answered == nullptr) && std::ranges::any_of(round.answers, is_repeated)) {
+      answered = &round;
     }
-    if (latest != nullptr && (reply.stopped || latest->answers.empty())) {
-      links.emplace_back(latest->id, follower);
-    }
+    if (is_earlier) latest = &round;
   }
+  if (answered != nullptr || latest == nullptr) return answered;
+  return step.reply.stopped || latest->answers.empty() ? latest : nullptr;
+}
+
+// The node can lack the last turns, so an earlier one can be the predecessor.
+std::optional<RoundId> ConversationLinks::PredecessorOf(const Round& round) const {
+  if (round.parent) return round.parent;
+  for (auto step = round.steps.rbegin(); step != round.steps.rend(); ++step) {
+    if (const Round* source = SourceOf(*step, round)) return source->id;
+  }
+  return std::nullopt;
 }
 
 std::set<RoundId> ConversationLinks::ConversationOf(const RoundId& round) const {
   Links links;
+  std::set<RoundId> linked;
   for (const auto& [digest, asked] : rounds_) {
-    for (size_t i = 0; i < asked.size(); ++i) {
-      if (asked[i].parent) links.emplace_back(*asked[i].parent, asked[i].id);
-      // A user asks a failed or stopped question again.
-      if (i > 0 && (asked[i - 1].answers.empty() || IsFurtherPass(asked[i - 1], asked[i]))) {
-        links.emplace_back(asked[i - 1].id, asked[i].id);
-      }
+    for (const Round& one : asked) {
+      const std::optional<RoundId> predecessor = PredecessorOf(one);
+      if (!predecessor) continue;
+      links.emplace_back(*predecessor, one.id);
+      linked.insert({*predecessor, one.id});
     }
-    const auto replies = followers_.find(digest);
-    if (replies == followers_.end()) continue;
-    for (const auto& [reply, followers] : replies->second)
-      LinkReply(asked, reply, followers, links);
+  }
+  for (const auto& [digest, asked] : rounds_) {
+    for (size_t i = 1; i < asked.size(); ++i) {
+      // A user asks a failed or stopped question again, unless its conversation has continued.
+      const Round& earlier = asked[i - 1];
+      const bool is_repeated =
+          earlier.answers.empty() ? !linked.contains(earlier.id) : IsFurtherPass(earlier, asked[i]);
+      if (is_repeated) links.emplace_back(earlier.id, asked[i].id);
+    }
   }
   return ReachedFrom(round, links);
 }

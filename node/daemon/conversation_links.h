@@ -37,12 +37,17 @@ class ConversationLinks {
     bool stopped = false;  // the user has not waited for the answer
 
     bool Repeats(const Reply& answer) const;
-    friend auto operator<=>(const Reply&, const Reply&) = default;
+  };
+  // An earlier turn in a query: the digest of the messages before a reply, and this reply.
+  struct Step {
+    Digest asked;
+    Reply reply;
   };
   struct Round {
     RoundId id;
     Times times;
     std::optional<RoundId> parent{};
+    std::vector<Step> steps{};     // oldest first
     std::vector<Reply> answers{};  // empty unless the round is decided
     bool is_merge = false;
     bool is_automatic = false, has_committee = false;
@@ -53,12 +58,11 @@ class ConversationLinks {
   static Reply ReplyOf(const std::string& text, const std::vector<ToolCall>& calls);
   static bool IsFurtherPass(const Round& earlier, const Round& later);
   static std::set<RoundId> ReachedFrom(const RoundId& round, const Links& links);
-  static void LinkReply(const std::vector<Round>& asked, const Reply& reply,
-                        const std::map<RoundId, int64_t>& followers, Links& links);
+  const Round* SourceOf(const Step& step, const Round& follower) const;
+  std::optional<RoundId> PredecessorOf(const Round& round) const;
 
-  // Both by the digest of the messages before the answer.
-  std::map<Digest, std::vector<Round>> rounds_;                              // oldest first
-  std::map<Digest, std::map<Reply, std::map<RoundId, int64_t>>> followers_;  // with their starts
+  // By the digest of the messages before the answer; oldest first.
+  std::map<Digest, std::vector<Round>> rounds_;
 };
 
 }  // namespace decentd
