@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "node/council/error_codes.h"
 #include "node/council/roster_standing.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
@@ -78,13 +79,14 @@ void AddCounts(const NodeStatus& other, NodeStatus& whole) {
 }
 
 // Selects one of the results of several rosters: the first success, else the first error that is
-// not NOT_FOUND.
+// says more than NOT_FOUND.
 template <class T>
 class FirstFound {
  public:
   // Returns true after a success.
   bool Take(absl::StatusOr<T> answer) {
-    if (answer.ok() || absl::IsNotFound(best_.status())) best_ = std::move(answer);
+    const bool is_unknown = absl::IsNotFound(best_.status()) && !ReportsDeletion(best_.status());
+    if (answer.ok() || is_unknown) best_ = std::move(answer);
     return best_.ok();
   }
   absl::StatusOr<T> Best() && { return std::move(best_); }

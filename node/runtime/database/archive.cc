@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/council/error_codes.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/split_record.h"
 
@@ -273,7 +274,7 @@ bool IsDeleted(const Store& store, const RoundId& round) {
 }
 
 absl::Status WhyNoRecord(const Store& store, const RoundId& round) {
-  if (IsDeleted(store, round)) return absl::NotFoundError("round " + round.Hex() + " was deleted");
+  if (IsDeleted(store, round)) return absl::NotFoundError("round " + round.Hex() + kWasDeleted);
   const absl::StatusOr<Tombstone> tombstone = ReadTombstone(store, round);
   if (!tombstone.ok()) return tombstone.status();
   switch (*tombstone) {

@@ -151,6 +151,13 @@ class Loop(unittest.TestCase):
         self.assertEqual(len(self.heard()), 5)
         self.assertEqual(["check" in chat.enter("/undo") for _ in range(3)], [False, True, False])
 
+    def test_a_new_conversation_has_no_file_of_the_old_one(self):
+        (self.home.path / "notes.txt").write_text("Private notes")
+        chat = self.chat("-m", "llama", "--file", "notes.txt")
+        for line in "/new", "/model council", "Public?":
+            chat.enter(line)
+        self.assertEqual(self.heard(), ["Public?"])
+
     def test_a_paste_is_one_message_and_no_command(self):
         chat, tall = self.chat("-m", "llama"), "".join(f"\tline {i} 中文\n" for i in range(1000))
         chat.type(pasted("/exit\nsecond line"))

@@ -9,6 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "node/base/text/text.h"
 #include "node/core/check.h"
+#include "node/council/error_codes.h"
 #include "node/questions/report/unconfirmed_answer.h"
 #include "tools/decentctl/asking/checking.h"
 #include "tools/decentctl/asking/member_limit.h"
@@ -144,6 +145,18 @@ Asking* Chat::Connect() {
   return &connection_->asking;
 }
 
+// A further round would bring the deleted text back to the nodes.
+Asking* Chat::ConnectToContinue() {
+  Asking* asking = Connect();
+  if (asking == nullptr || !latest_) return asking;
+  PutSilentNodesLast(asking->setup);
+  if (!ReportsDeletion(asking->setup.clients.front()->GetRound(*latest_).status())) return asking;
+  Say("This conversation was deleted, so no model was asked.");
+  SetConversation(std::nullopt);
+  BeginAnew("");
+  return nullptr;
+}
+
 ExitCode Chat::Open() {
   if (const auto deadline = DeadlineAfter(options_.timeout); !deadline.ok()) {
     return context_.Fail(ExitCode::kUsage, deadline.status());
@@ -204,6 +217,7 @@ std::string Chat::LabelFor(const Readers& readers) const {
 
 void Chat::SetConversation(std::optional<EarlierConversation> conversation) {
   conversation_ = std::move(conversation);
+  latest_ = conversation_ ? conversation_->round : std::nullopt;
   if (conversation_) readers_.Follow(roster(), *conversation_);
   label_ = LabelFor(readers_);
 }
@@ -245,7 +259,7 @@ void Chat::Show(const AskedTurn& asked, Presentation how) {
 }
 
 bool Chat::Send(std::string text) {
-  Asking* asking = Connect();
+  Asking* asking = ConnectToContinue();
   if (asking == nullptr) return false;
   ChatMessage message{"user", ""};
   AppendDocument({"text/plain", std::move(text)}, std::nullopt, message);
@@ -272,6 +286,7 @@ bool Chat::Send(std::string text) {
   if (!asked.turns) return false;
   files_.clear();
   Advance(kMessageChange, DecodeConversation(*asked.turns));
+  if (const auto* stopped = std::get_if<Failure>(&asked.end)) latest_ = stopped->round;
   return true;
 }
 
@@ -329,7 +344,7 @@ bool Chat::RequireAnswer() const {
 }
 
 void Chat::Check(const std::string& members) {
-  Asking* asking = RequireAnswer() ? Connect() : nullptr;
+  Asking* asking = RequireAnswer() ? ConnectToContinue() : nullptr;
   if (asking == nullptr) return;
   const MemberOptions chosen = MembersIn(roster(), members);
   const absl::StatusOr<Readers> checkers = PickReaders(options_, asking->setup, chosen);
@@ -376,7 +391,7 @@ void Chat::Revise(const std::string& /*words*/) {
   if (!RequireAnswer()) return;
   const std::optional<RoundId> round = conversation_.value().round;
   if (!round) return Say("Only the council's own, finished answer can be revised.");
-  Asking* asking = Connect();
+  Asking* asking = ConnectToContinue();
   if (asking == nullptr) return;
   PlannedTurn turn{.request = NewRequest(), .history = history()};
   ApplyLimits(options_, asking->setup, turn.request);
@@ -442,6 +457,9 @@ void Chat::Undo(const std::string& /*words*/) {
 
 void Chat::BeginAnew(const std::string& /*words*/) {
   Say("This is a new conversation.");
+  for (const Attachment& file : std::exchange(files_, {})) {
+    Say(Concat("Removed ", file.path, " from your next message."));
+  }
   PrintResumingCommand("");  // a choice since the last turn is meant for the new conversation
   changes_.clear();
   shown_.reset();

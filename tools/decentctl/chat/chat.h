@@ -78,6 +78,7 @@ class Chat {
 
   // Anew for each action, because the roster can change. Null after an error.
   Asking* Connect();
+  Asking* ConnectToContinue();  // also null if the conversation was deleted meanwhile
   ExitCode Resume(Asking& asking);
   ExitCode Pick(const MemberOptions& words);
   ExitCode Attach(const std::string& path);
@@ -106,6 +107,7 @@ class Chat {
   std::optional<EarlierConversation> conversation_;
   std::deque<Change> changes_;       // of the conversation; the latest is last
   std::vector<Attachment> files_;    // for the next message
+  std::optional<RoundId> latest_;    // the round of the conversation's last turn
   std::optional<RoundId> shown_;     // the round of the last summary
   std::optional<RoundId> proposal_;  // the second pass whose proposal that summary has shown
 };
