@@ -33,6 +33,7 @@ struct SelectedRound : RoundToDelete {
   bool is_check = false;
   bool must_end_first = false;  // it is open, and leaving it would be a fault in a shared council
   bool has_evidence = false;    // which can quote an answer, and stays
+  bool is_row = false;          // of a table
   Digest messages{};            // as ConversationDigests::asked
   std::vector<std::string> models{};  // of the asked members
 };

@@ -8,6 +8,7 @@
 
 #include "node/base/text/text.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/nonce_marks.h"
 #include "node/core/second_pass.h"
 #include "node/daemon/conversation_links.h"
 #include "node/daemon/round_cache.h"
@@ -179,6 +180,7 @@ class Selector {
                         IsCheck(query)};
     round.must_end_first =
         !opened.proof && !shelf.local && sources_.own_nodes.IsShared(shelf.roster);
+    round.is_row = IsTableRow(query);
     round.has_evidence = with_evidence_.contains(one.round);
     round.messages = DigestsOf(AskedMessages(query)).asked;
     for (const RosterNode& node : shelf.roster.nodes()) {

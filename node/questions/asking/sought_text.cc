@@ -17,7 +17,7 @@ SoughtText::SoughtText(std::string_view text) {
   const std::string plain = absl::StrReplaceAll(std::string(Trim(text)), {{"\r\n", "\n"}});
   std::set<std::string> spellings;
   for (const std::string& lines : {plain, absl::StrReplaceAll(plain, {{"\n", "\r\n"}})}) {
-    spellings.insert(lines);
+    spellings.insert({lines, absl::StrReplaceAll(lines, {{"\"", "\"\""}})});  // also as in CSV
     for (const bool only_ascii : {false, true}) {
       const std::string quoted =
           nlohmann::json(lines).dump(-1, ' ', only_ascii, nlohmann::json::error_handler_t::replace);

@@ -71,6 +71,7 @@ Json ToJson(const Selection& selection) {
                 {"is_check", round.is_check},
                 {"must_end_first", round.must_end_first},
                 {"has_evidence", round.has_evidence},
+                {"is_row", round.is_row},
                 {"messages", round.messages.Hex()},
                 {"models", round.models}});
     json["rounds"].push_back(std::move(one));
@@ -87,8 +88,8 @@ Selection SelectionFromJson(const Json& json) {
         {TargetInJson(one), UnixMsAt(one, "started_unix_ms"), TextAt(one, {"question"}),
          static_cast<uint32_t>(CountAt(one, {"turn"}).value_or(0)),
          ValueAt(one, {"is_check"}) == true, ValueAt(one, {"must_end_first"}) == true,
-         ValueAt(one, {"has_evidence"}) == true, DigestAt(one, {"messages"}),
-         AllTextsAt(one, "models")});
+         ValueAt(one, {"has_evidence"}) == true, ValueAt(one, {"is_row"}) == true,
+         DigestAt(one, {"messages"}), AllTextsAt(one, "models")});
   }
   return selection;
 }

@@ -9,6 +9,7 @@ import unittest
 
 from audits import audit
 from brief import sample
+from chat_terminal import ChatTerminal
 from exit_statuses import ERROR, NOT_FOUND, REFUSED, UNREACHABLE, USAGE
 from fake_model import ANSWER, FakeModel
 from http_cluster import CHAT, KEY, HttpClient, HttpCluster, authorized, error_code, question
@@ -65,6 +66,21 @@ class LocalCouncil(unittest.TestCase):
         self.assertNotIn(password, shown.raw)
         self.assertNotIn(password, tokens_in(*everything))
         self.assertIn(kept, [one["id"] for one in home.json("rounds", "ls")["rounds"]])
+
+    def test_an_open_chat_does_not_send_a_deleted_text_again(self):
+        home, password = Home(self), f'a"{new_token()}'
+        home.up(*THREE)
+        with ChatTerminal([home.decentctl, "chat"], home.variables, home.path) as chat:
+            chat.await_prompt()
+            chat.enter('name,"' + password.replace('"', '""') + '"')
+            (home.path / "saved").write_text(password + "\r\n", "utf-16")
+            from_file = "sh", "-c", 'exec "$0" "$@" <saved'
+            home.run("rounds", "delete", "--containing", "--yes", before=from_file)
+            chat.enter("Go on")
+            self.assertEqual(home.json("rounds", "ls")["rounds"], [])
+            chat.enter("")
+        self.assertEqual(len(home.json("rounds", "ls")["rounds"]), 1)
+        self.assertEqual(tokens_in(home.path), set())
 
 
 class Council(unittest.TestCase):
@@ -141,6 +157,24 @@ class OwnNodes(Council):
             self.delete(node, mine[0])
         self.assertEqual([self.holders(one) for one in mine], [["carol", "dave"]] * 2)
         self.assertEqual([len(self.holders(one)) for one in others], [4, 4])
+
+    def test_conversations_with_an_equal_beginning_stay_apart(self):
+        cluster = self.start()
+        self.models.answer_to = functools.partial(FakeModel.answer_to, self.models)
+        cluster.start()
+
+        def turn(*texts):
+            reply = {"role": "assistant", "content": self.models.answer_of(0)}
+            messages = [one for text in texts for one in (text, reply)][:-1]
+            return cluster.chat(*messages, wait_for_all=True)[2]["decent"]["round_id"]
+
+        novel = [turn("Hello"), turn("Hello", "My novel")]
+        other = [turn("Hello"), turn("Hello", "My taxes")]
+        alone = [turn("Hello")]
+        novel.append(turn("Hello", "My novel", "Chapter 2"))
+        for rounds in alone, other, novel:
+            words = "rounds", "delete", rounds[-1], "--yes", "--dir", self.alice.directory
+            self.assertEqual(decentctl_json(*words)["deleted"], rounds)
 
     def test_an_open_round_ends_and_its_spending_stays(self):
         cluster, token = self.start(), new_token()

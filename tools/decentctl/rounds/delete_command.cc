@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "node/base/text/encoding.h"
 #include "node/base/text/text.h"
 #include "node/questions/report/json.h"
 #include "tools/decentctl/asking/deleted_conversations.h"
@@ -16,6 +17,7 @@
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/passphrase.h"
 #include "tools/decentctl/base/site.h"
+#include "tools/decentctl/base/table_states.h"
 #include "tools/decentctl/base/terminal_text.h"
 #include "tools/decentctl/rounds/deletion_plan.h"
 #include "tools/decentctl/view/deletion_words.h"
@@ -36,10 +38,11 @@ absl::StatusOr<std::string> ReadSoughtText(const Context& context) {
       isatty(STDIN_FILENO) != 0 ? AskPassphrase("Text to delete (not shown): ")
                                 : std::string(std::istreambuf_iterator<char>(context.in), {});
   if (!text.ok()) return text;
-  if (text->starts_with("\xEF\xBB\xBF")) text->erase(0, 3);
-  if (IsBlank(*text)) return InvalidArgument("--containing needs a text on standard input");
-  if (IsValidUtf8(*text) && text->find('\0') == std::string::npos) return text;
-  return InvalidArgument("the text of --containing is not UTF-8");
+  const absl::StatusOr<DecodedText> decoded = DecodeText(*text);
+  if (!decoded.ok())
+    return InvalidArgument("cannot read the text of --containing; save it as UTF-8");
+  if (IsBlank(decoded->text)) return InvalidArgument("--containing needs a text on standard input");
+  return decoded->text;
 }
 
 absl::StatusOr<DeletionWish> WishOf(const DeleteOptions& options, const Context& context) {
@@ -90,6 +93,10 @@ std::vector<std::string> NotesOnRemainingCopies(const DeletionPlan& plan) {
   for (const std::string& folder : FoldersOfRemovedNodes(plan.nodes)) {
     notes.push_back(Concat("The folder ", PrintableLine(folder), " can have copies too."));
   }
+  if (std::ranges::any_of(plan.rounds, &SelectedRound::is_row)) {
+    notes.push_back(Concat("A table's output and its folder keep its rows. Known folders: ",
+                           PrintableLine(Join(NotedTableStates(), ", "))));
+  }
   if (std::ranges::any_of(plan.rounds, &SelectedRound::has_evidence)) {
     notes.emplace_back(
         "Evidence against a node stays, and can quote its answer; see 'decentctl evidence ls'.");
@@ -102,9 +109,9 @@ std::vector<std::string> NotesOnRemainingCopies(const DeletionPlan& plan) {
   return notes;
 }
 
-void PrintDeleted(const DeletionPlan& plan, bool as_json, const Context& context) {
+void PrintDeleted(const DeletionPlan& plan, const DeleteOptions& options, const Context& context) {
   const std::vector<std::string> notes = NotesOnRemainingCopies(plan);
-  if (as_json) {
+  if (options.json) {
     Json json = {{"deleted", Json::array()}, {"nodes", Json::array()}, {"remaining_copies", notes}};
     for (const SelectedRound& round : plan.rounds) json["deleted"].push_back(round.round.Hex());
     for (const OwnNode& node : plan.nodes) json["nodes"].push_back(node.status.name);
@@ -113,8 +120,14 @@ void PrintDeleted(const DeletionPlan& plan, bool as_json, const Context& context
   }
   const std::string where = plan.nodes.size() == 1 ? "the node " + plan.nodes.front().status.name
                                                    : Concat("all ", plan.nodes.size(), " nodes");
-  context.out << (plan.rounds.empty() ? Concat("No such text is left on ", where, ".\n")
-                                      : Concat("Deleted from ", where, ".\n"));
+  if (!plan.rounds.empty()) {
+    context.out << "Deleted from " << where << ".\n";
+  } else if (options.containing) {
+    context.out << "Found no round with exactly this text, on " << where
+                << ". Case and spelling count.\n";
+  } else {
+    context.out << "The round is already gone from " << where << ".\n";
+  }
   for (const std::string& note : notes)
     context.out << context.invocation.WithFlagsInAdvice(note) << "\n";
 }
@@ -175,7 +188,7 @@ ExitCode RunDelete(const DeleteOptions& options, const Context& context) {
   if (const absl::Status status = plan->Execute(); !status.ok()) {
     return FailOfDeletion(status, "The deletion is incomplete, so repeat the command", context);
   }
-  PrintDeleted(*plan, options.json, context);
+  PrintDeleted(*plan, options, context);
   return ExitCode::kOk;
 }
 
