@@ -88,8 +88,9 @@ absl::StatusOr<DeletionPlan> PlanDeletion(std::vector<OwnNode> nodes, const Dele
   std::vector<Selection> selections(nodes.size());
   absl::Status status = OnEachNode(nodes, [&](size_t i) {
     absl::StatusOr<Selection> selection = nodes[i].client.SelectRounds(wish);
-    if (selection.ok()) selections[i] = *std::move(selection);
-    return selection.status();
+    if (!selection.ok()) return selection.status();
+    selections[i] = *std::move(selection);
+    return absl::OkStatus();
   });
   for (const std::string& id : wish.ids) status.Update(CheckNamesOneRound(id, selections));
   if (!status.ok()) return status;
