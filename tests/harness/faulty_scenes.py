@@ -16,7 +16,7 @@ THREE = {"n": 4, "majority": True, "roles": [BOTH, BOTH, BOTH, "witness"]}
 PAPER = THREE | {"rule": "geometric_median"}
 FIVE = {"n": 5, "majority": True}
 SLOW = 1  # the judge of bob
-PADDING = " filler" * 34_000
+PADDING = (" " + "filler," * 340) * 100  # a stream of few words ends within the patience
 
 
 @dataclasses.dataclass
