@@ -85,6 +85,7 @@ class Choice(BrowserTest):
 
         home.up("--remove", "bob")
         self.asked()
+        home.servers[2].streamed.clear()
         home.servers[2].pause_stream(2, 3)
         turn = send(page, "Who is left?")
         turn.get_by_text("The answer").wait_for()
