@@ -16,7 +16,7 @@ import { allTurns, switched, withoutTurn, withVersion } from './versions.js';
 import { Welcome } from './welcome.js';
 
 const MAX_ANNOUNCED_LENGTH = 300;
-const MAX_SHARE_OF_QUESTION = 0.35;  // of the window's height
+const MAX_SHARE_OF_QUESTION = 0.25;  // of the window's height
 
 const newTurn = ({ text, files, model, members, options }) =>
   ({ key: newId(), text, files, model, members, options, state: 'running', asked: Date.now(), rounds: [] });
