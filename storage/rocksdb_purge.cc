@@ -37,6 +37,17 @@ absl::StatusOr<std::set<fs::path>> FilesWithOldValues(rocksdb::DB& database,
   return names;
 }
 
+// If a Get was a table's last reader, RocksDB keeps the file until its next compaction, or until
+// deletions are enabled again. Before version 9, the default would override a running checkpoint.
+void RemoveUnreadFiles(auto& database) {
+  database.DisableFileDeletions().PermitUncheckedError();
+  if constexpr (requires { database.EnableFileDeletions(false); }) {
+    database.EnableFileDeletions(/*force=*/false).PermitUncheckedError();
+  } else {
+    database.EnableFileDeletions().PermitUncheckedError();
+  }
+}
+
 // A table that is still being written becomes live later.
 void KeepObsoleteFiles(rocksdb::DB& database, const std::string& path, std::set<fs::path>& names) {
   std::vector<rocksdb::LiveFileMetaData> tables;
@@ -65,6 +76,7 @@ absl::Status PurgeDatabase(rocksdb::DB& database, const std::string& path,
   absl::StatusOr<std::set<fs::path>> old_files = FilesWithOldValues(database, path);
   if (!old_files.ok()) return old_files.status();
   for (; !cancelled; std::this_thread::sleep_for(kPauseForReaders)) {
+    RemoveUnreadFiles(database);
     KeepObsoleteFiles(database, path, *old_files);
     if (!old_files->empty()) continue;
     std::error_code error;

@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <thread>
 
 #include "rocksdb/db.h"
 #include "storage/rocksdb_open.h"
@@ -95,6 +96,27 @@ TEST_F(RocksDbStoreTest, APurgeWaitsForAScanThatKeepsAnOldTable) {
   ASSERT_TRUE(store->Scan("secret", "t", false, delete_meanwhile).ok());
   EXPECT_TRUE(purge.get().ok());
   EXPECT_FALSE(fs::exists(table));
+}
+
+// A Get can be the last reader of an old table.
+TEST_F(RocksDbStoreTest, APurgeEndsBesideContinuousReads) {
+  RocksDbOptions options;
+  options.path = path_;
+  const auto store = OpenRocksDbStore(options).value();
+  std::vector<std::jthread> readers(4);
+  for (std::jthread& reader : readers) {
+    reader = std::jthread([&](const std::stop_token& stop) {
+      while (!stop.stop_requested()) store->Get("key").IgnoreError();
+    });
+  }
+  for (int i = 0; i < 30; ++i) {
+    Put(*store, "key", std::string(100'000, 'x'));
+    std::stop_source stop;
+    auto purge = std::async(std::launch::async, [&] { return store->Purge(stop.get_token()); });
+    purge.wait_for(std::chrono::seconds(20));
+    stop.request_stop();
+    ASSERT_EQ(purge.get(), absl::OkStatus()) << i;
+  }
 }
 
 TEST_F(RocksDbStoreTest, KeepsEverythingOverARestart) {
