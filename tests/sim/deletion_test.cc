@@ -27,7 +27,8 @@ constexpr int64_t kRepeatDeletionMs = 500;
 class Deleters final : public Checker {
  public:
   Deleters(World& world, std::vector<Violation>* violations)
-      : Checker("only its operator or its asker deletes a round, and for ever", world, violations),
+      : Checker("only its operator or its asker deletes a round, and permanently", world,
+                violations),
         stage_(world),
         random_(Random(world.plan().seed).Fork(77)),
         trusts_all_(random_.Chance(500)) {
