@@ -216,5 +216,19 @@ TEST(TypedText, AnyMixOfTypingAndPastesIsSentWholeAndOnlyTypingIsACommand) {
   }
 }
 
+TEST(TypedText, OnlyEnterDividesKeysIntoLines) {
+  const std::vector<std::string> keys = {"a", "中", "\x1b\r", "\x1b[A", "\x1b[200~x\ry\n\x1b[201~"};
+  for (unsigned seed = 0; seed < 300; ++seed) {
+    std::mt19937 random(seed);
+    std::vector<std::string> lines(random() % 4);
+    std::string typed;
+    for (std::string& line : lines) {
+      for (size_t left = 1 + random() % 4; left > 0; --left) line += keys[random() % keys.size()];
+      typed += std::string(1 + random() % 2, random() % 2 == 0 ? '\r' : '\n') + line;
+    }
+    EXPECT_EQ(chat::LinesOfKeys(typed), lines) << seed;
+  }
+}
+
 }  // namespace
 }  // namespace decentd::front_ends_test

@@ -138,6 +138,41 @@ class Loop(unittest.TestCase):
         chat.enter("/check gpt, qwen  llama")
         self.assertEqual(self.asked(), EVERYBODY)
 
+    def test_lines_typed_before_a_consent_neither_answer_it_nor_vanish(self):
+        chat = self.chat("-m", "llama")
+        self.models.hold(0, ANSWER)
+        chat.type("Dose?\r")
+        self.models.wait_for_held(0, ANSWER)
+        lines = pasted("/new\nor not?")
+        chat.type(f"/check\ry\r{lines}\runfinish")
+        self.models.release()
+        chat.await_text(r"\[y/N\]")
+        chat.type("n\r")
+        chat.await_text(r"llama> y$")
+        self.assertEqual(self.asked(), {0})
+        chat.type(CTRL_C)
+        chat.await_text(r"or not\?")
+        self.assertEqual(self.asked(), set())
+        chat.type("\r")
+        chat.await_text("unfinish")
+        chat.enter("ed")
+        self.assertEqual(self.heard()[::2], ["Dose?", "/new\nor not?", "unfinished"])
+
+    def test_a_late_revision_without_a_new_answer_keeps_the_findings_of_a_check(self):
+        named = self.home.json("ask", "Dose?")["round_id"]
+        self.home.run("check")
+        self.models.stall()
+        self.home.run("ask", "--merge-from", named, "--timeout", "500ms", expect=TIMED_OUT)
+        self.models.release()
+        self.chat("-c").enter("Kept?")
+        self.assertEqual(len(self.heard()), 5)
+
+    def test_a_stopped_council_is_an_error_and_no_question(self):
+        chat = self.chat("-m", "llama")
+        self.home.run("down")
+        self.addCleanup(self.home.run, "up", "--no-test")
+        self.assertIn("decentctl up", " ".join(chat.enter("Still there?").split()))
+
     def test_a_revision_without_a_new_answer_keeps_the_findings_of_a_check(self):
         chat = self.chat()
         chat.enter("Dose?")
@@ -205,6 +240,7 @@ class Loop(unittest.TestCase):
         self.assertIn("image/png", str(self.models.last_question))
         chat.enter("And then?")
         self.assertEqual(self.heard()[-1], "And then?")
+        self.assertEqual(["with a.png" in chat.enter("/undo") for _ in range(2)], [False, True])
 
     def test_ctrl_c_stops_the_question_and_keeps_the_loop(self):
         chat = self.chat()

@@ -64,8 +64,8 @@ ExitCode CatchUp(Asking& asking, ConversationFile& file) {
         invalid ? ExitCode::kProofInvalid : ExitCode::kError,
         "cannot get the answer to your last question: " + PrintableLine(failure->message));
   }
-  const std::optional<StoredTurns> answered =
-      TurnsAfter(std::get<Answered>(fetched), SplitCheck(file.turns.last()).check.consented);
+  const std::optional<StoredTurns> answered = TurnsAfter(
+      file.turns, std::get<Answered>(fetched), SplitCheck(file.turns.last()).check.consented);
   const LastConversation of_question = asking.last.InPlaceOf(file);
   if (answered) file.turns = *answered;
   // After an error, the next command fetches the round again.

@@ -74,10 +74,9 @@ AskedTurn AskTurn(Asking& asking, PlannedTurn turn) {
   const LastConversation last = BeginTurn(asking, turn);
   InquiryRequest& request = turn.request;
   const std::optional<Audience> before = request.receivers();
-  const bool revises = request.revises != nullptr;
   const CostLimits limits = request.cost_limits;
   const bool keeps_stop =
-      !IsCheck(request) && !revises && asking.setup.roster && IsRunByPerson(asking.display);
+      !IsCheck(request) && !request.revises && asking.setup.roster && IsRunByPerson(asking.display);
   std::vector<ChatMessage> text = std::exchange(request.EditText(), {});  // too long for a copy
   const Audience asked = AudienceOfRequest(asking.setup.trusted(), request);
   request.EditText() = std::move(text);
@@ -109,9 +108,7 @@ AskedTurn AskTurn(Asking& asking, PlannedTurn turn) {
   InquiryResult seen = answered;
   // A follow-up means this question, also if an option has hidden its withheld answer.
   if (seen.delivery.withheld_by_default) seen.delivery = {.reply = seen.delivery.shown()};
-  result.turns = TurnsAfter(seen, turn.consented);
-  // The first answer stays, so the findings of its checks stay too.
-  if (result.turns && revises && answered.later) result.turns = turn.before;
+  result.turns = TurnsAfter(turn.before, seen, turn.consented);
   if (result.turns) {
     StoreTurns(context, last, *result.turns);
   } else {
@@ -120,9 +117,12 @@ AskedTurn AskTurn(Asking& asking, PlannedTurn turn) {
   return result;
 }
 
-std::optional<StoredTurns> TurnsAfter(const InquiryResult& result, const MemberList& consented) {
+std::optional<StoredTurns> TurnsAfter(const StoredTurns& before, const InquiryResult& result,
+                                      const MemberList& consented) {
   const bool failed = !result.delivery.cause.empty() && !AwaitsUser(result.delivery);
   if (!result.proof->aggregate || failed) return std::nullopt;
+  const auto earlier = result.later ? DecodeConversation(before) : std::nullopt;
+  if (earlier && earlier->round == result.proof->round) return before;
   return StoredTurns{EncodeWithCheck({result.proof->bytes, {consented}})};
 }
 

@@ -38,8 +38,10 @@ struct AskedTurn {
 // It prints neither the result nor the failure. Outside the chat, it does not return after Ctrl-C.
 AskedTurn AskTurn(Asking& asking, PlannedTurn turn);
 
-// No value unless the result has a delivered answer or a held call.
-std::optional<StoredTurns> TurnsAfter(const InquiryResult& result, const MemberList& consented);
+// No value unless the result has a delivered answer or a held call. If a revision has kept the last
+// answer of `before`, the findings of its checks stay too.
+std::optional<StoredTurns> TurnsAfter(const StoredTurns& before, const InquiryResult& result,
+                                      const MemberList& consented);
 
 // Providers then cache a document for the follow-ups. This costs a quarter more, and saves nine
 // tenths in the next turn. Models cache later turns without a mark.

@@ -72,6 +72,7 @@ std::optional<bool> Context::Confirms(std::string_view question) const {
   std::ifstream keyboard;
   if (tcgetpgrp(STDERR_FILENO) >= 0) keyboard.open("/dev/tty");
   if (!keyboard.is_open() && isatty(STDIN_FILENO) == 0) return std::nullopt;
+  save_typed_keys();
   tcflush(STDERR_FILENO, TCIFLUSH);  // keys from before the question do not answer it
   // Unlike a read, ppoll ends with Ctrl-C in a command that outlives the signal. A Ctrl-C right
   // after the question stays pending until then.

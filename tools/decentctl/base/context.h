@@ -27,6 +27,8 @@ struct Context {
   ExitCode exit = ExitCode::kOk;  // of the command that ran
   Screen screen{};                // of `out`
   std::string* errors = nullptr;  // if set, Fail adds a line with each message
+  // Confirms calls it before it discards the keys that the person has typed ahead.
+  std::function<void()> save_typed_keys = [] {};
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
   // failed, and what to do. In a loop of commands, this and Warn write wrapped sentences.

@@ -23,7 +23,8 @@ constexpr std::string_view kCommandsThatAsk[] = {"ask",    "chat",  "judge",
 bool PersonAwaitsNodes(const Invocation& invocation) {
   const bool asks = std::ranges::any_of(
       kCommandsThatAsk, [&](std::string_view name) { return invocation.IsCommand(name); });
-  if (!asks || invocation.Has("--json") || invocation.Has("--quiet")) return false;
+  if (!asks || invocation.in_loop()) return false;  // a loop asks only for consents
+  if (invocation.Has("--json") || invocation.Has("--quiet")) return false;
   // False for a pipe or a file, and for a background job, which the question would suspend.
   return tcgetpgrp(STDIN_FILENO) == getpgrp() && tcgetpgrp(STDOUT_FILENO) == getpgrp();
 }

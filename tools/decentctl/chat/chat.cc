@@ -222,9 +222,9 @@ void Chat::SetConversation(std::optional<EarlierConversation> conversation) {
   label_ = LabelFor(readers_);
 }
 
-void Chat::Advance(const char* change, std::optional<EarlierConversation> next) {
+void Chat::Advance(std::string change, std::optional<EarlierConversation> next) {
   Require(next.has_value(), "the turns that this program has encoded can be decoded");
-  changes_.push_back({change, conversation_ ? conversation_->turns : StoredTurns()});
+  changes_.push_back({std::move(change), conversation_ ? conversation_->turns : StoredTurns()});
   if (changes_.size() > kMaxChanges) changes_.pop_front();
   SetConversation(std::move(next));
 }
@@ -285,7 +285,8 @@ bool Chat::Send(std::string text) {
   Show(asked, {.is_stored = true});
   if (!asked.turns) return false;
   files_.clear();
-  Advance(kMessageChange, DecodeConversation(*asked.turns));
+  const std::string files = paths.empty() ? "" : " with " + Join(paths, ", ");
+  Advance(kMessageChange + files, DecodeConversation(*asked.turns));
   if (const auto* stopped = std::get_if<Failure>(&asked.end)) latest_ = stopped->round;
   return true;
 }

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/questions/documents/document.h"
@@ -47,6 +49,7 @@ class Chat {
   std::string Prompt() const { return label_ + ">"; }
   const Roster& roster() const;
   const Context& context() const { return context_; }
+  void BeforeEachConsent(std::function<void()> save) { context_.save_typed_keys = std::move(save); }
 
   // False if the conversation lacks the message afterwards.
   bool Send(std::string text);
@@ -72,7 +75,7 @@ class Chat {
   };
   // One step that /undo can take back.
   struct Change {
-    const char* name;  // as in "Removed the check"
+    std::string name;  // as in "Removed the check"
     StoredTurns before;
   };
 
@@ -89,7 +92,7 @@ class Chat {
   std::string LabelFor(const Readers& readers) const;
   void PrintResumingCommand(const std::string& flags) const;
   void Show(const AskedTurn& asked, Presentation how);
-  void Advance(const char* change, std::optional<EarlierConversation> next);
+  void Advance(std::string change, std::optional<EarlierConversation> next);
   // Removes it from `changes_`. No value if the state before it is unknown.
   std::optional<Change> TakeLastChange();
   void SetConversation(std::optional<EarlierConversation> conversation);

@@ -52,6 +52,7 @@ ExitCode RunChat(const Context& context, const ChatOptions& options) {
   const auto editor = LineEditor::Open(
       [&](std::string_view line) { return CompleteSlashCommand(chat.roster(), line); });
   if (!editor.ok()) return context.Fail(ExitCode::kError, editor.status());
+  chat.BeforeEachConsent([&] { (*editor)->HoldTypedKeys(); });
   const Interruption interruption(Interruption::Delays::kAll);
   Converse(chat, **editor);
   chat.AdviseToResume();

@@ -2,6 +2,7 @@
 
 #include <histedit.h>
 #include <sys/auxv.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 #include <utf8proc.h>
 
@@ -12,6 +13,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <deque>
 #include <filesystem>
 #include <iostream>
 #include <utility>
@@ -24,7 +26,6 @@ namespace decentd::chat {
 namespace {
 
 constexpr char kMarkPastes[] = "\x1b[?2004h", kPlainPastes[] = "\x1b[?2004l";
-constexpr std::string_view kEndOfPaste = "\x1b[201~";
 constexpr wchar_t kKeyOfDraft[] = L"\x1f";  // Read sends it, so that a handler inserts the draft
 constexpr size_t kMaxListedCandidates = 60;
 
@@ -114,6 +115,21 @@ class Keyboard {
     return paste;
   }
 
+  // REQUIRES: the terminal does not wait for whole lines.
+  void Hold() {
+    int waiting = 0;
+    if (ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 && waiting > 0) ReadMore(waiting);
+    for (std::string& line : LinesOfKeys(std::exchange(unread_, {}))) {
+      held_.push_back(std::move(line));
+    }
+  }
+
+  void ReleaseLine() {
+    if (held_.empty()) return;
+    unread_.insert(0, held_.front());
+    held_.pop_front();
+  }
+
  private:
   bool ReadMore(size_t limit) {
     std::string block(limit, '\0');
@@ -126,6 +142,7 @@ class Keyboard {
   }
 
   std::string unread_;
+  std::deque<std::string> held_;  // each without its Enter
 };
 
 class Libedit : public LineEditor {
@@ -171,6 +188,7 @@ class Libedit : public LineEditor {
     prompt_ = Wide(is_bold ? Concat("\1\x1b[1m\1", prompt, "\1\x1b[0m\1 ") : plain_prompt_);
     text_ = std::move(draft);
     while (true) {
+      if (text_.shown().empty()) keyboard_.ReleaseLine();
       EditOnce();
       if (ending_ == Ending::kEnd) return std::nullopt;
       if (ending_ == Ending::kSuspend) {
@@ -186,6 +204,12 @@ class Libedit : public LineEditor {
       if (ending_ == Ending::kCtrlC && is_blank) std::cerr << "To leave, press Ctrl-D.\n";
       text_ = {};
     }
+  }
+
+  void HoldTypedKeys() override {
+    el_set(editor_, EL_PREP_TERM, 1);
+    keyboard_.Hold();
+    el_set(editor_, EL_PREP_TERM, 0);
   }
 
  private:

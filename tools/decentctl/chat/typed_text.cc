@@ -62,6 +62,25 @@ bool TypedText::IsCommand() const {
 
 std::string TypedText::Whole() const { return absl::StrReplaceAll(shown_, pastes_); }
 
+std::vector<std::string> LinesOfKeys(std::string_view keys) {
+  std::vector<std::string> lines(1);
+  while (!keys.empty()) {
+    size_t bytes = keys.starts_with('\x1b') ? 2 : 1;
+    if (keys.starts_with(kStartOfPaste)) {
+      bytes = std::min(keys.find(kEndOfPaste), keys.size()) + kEndOfPaste.size();
+    }
+    const std::string_view key = keys.substr(0, bytes);
+    keys.remove_prefix(key.size());
+    if (key == "\r" || key == "\n") {
+      lines.emplace_back();
+    } else {
+      lines.back() += key;
+    }
+  }
+  std::erase(lines, "");
+  return lines;
+}
+
 size_t RowsOnScreen(std::string_view text, size_t columns) {
   size_t rows = 0;
   const std::string printable = absl::StrReplaceAll(PrintableText(text), {{"\t", "        "}});

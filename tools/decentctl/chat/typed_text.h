@@ -11,6 +11,8 @@
 
 namespace decentd::chat {
 
+inline constexpr std::string_view kStartOfPaste = "\x1b[200~", kEndOfPaste = "\x1b[201~";
+
 // One message or command, as the editor shows it. Invariant: no placeholder contains another one.
 class TypedText {
  public:
@@ -34,6 +36,9 @@ class TypedText {
   std::map<std::string, std::string> pastes_;  // by their placeholders
   std::vector<std::string> pasted_slashes_;  // the first two bytes of each such paste at the start
 };
+
+// Divides a terminal's input at each Enter, and omits empty lines. A paste and Alt-Enter end no line.
+std::vector<std::string> LinesOfKeys(std::string_view keys);
 
 // The rows that a text fills if the terminal wraps it.
 size_t RowsOnScreen(std::string_view text, size_t columns);

@@ -22,7 +22,9 @@ namespace {
 ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
                        const std::string& wanted) {
   if (report.proof.query.review || report.answers.empty()) {
-    return context.Fail(ExitCode::kNotFound, "this round has no answers to show; omit --answer");
+    return context.Fail(ExitCode::kNotFound,
+                        Concat("this round has no answers to show; '",
+                               ExplainCommand(report, context.invocation), "' describes it"));
   }
   const MemberNames names(report);
   std::vector<const ReportedAnswer*> exact, by_model;  // a model's name is only its member's claim
