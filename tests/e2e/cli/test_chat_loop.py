@@ -158,6 +158,26 @@ class Loop(unittest.TestCase):
         chat.enter("ed")
         self.assertEqual(self.heard()[::2], ["Dose?", "/new\nor not?", "unfinished"])
 
+    def test_lines_typed_before_a_failure_wait_for_enter(self):
+        chat = self.chat()
+        for line in "/model lama2", "/modle llama", "/model", "/file none", "/new a", "/undo":
+            chat.type(f"{line}\rPrivate\r")
+            chat.await_text("council> Private$")
+            chat.type(CTRL_C)
+            chat.await_prompt()
+        self.assertEqual(self.asked(), set())
+        chat.enter("/model gpt")
+        self.models.fail(1, ANSWER, "no credit")
+        chat.type("Fails\r/model llama\rPrivate\r")
+        chat.await_text("(?s)no credit.*gpt> Fails$")
+        for keys, shown in (CTRL_C, "gpt> /model llama$"), ("\rLast\r", "llama> Private$"):
+            chat.type(keys)
+            chat.await_text(shown)
+        self.assertNotIn("Private", str(self.models.last_question))
+        chat.type("\r")
+        chat.await_text("llama> Last$")
+        self.assertEqual(self.heard(), ["Private"])
+
     def test_a_late_revision_without_a_new_answer_keeps_the_findings_of_a_check(self):
         named = self.home.json("ask", "Dose?")["round_id"]
         self.home.run("check")

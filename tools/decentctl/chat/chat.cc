@@ -118,6 +118,11 @@ void Chat::Say(const std::string& text) const {
   context_.err << Screen::Of(STDERR_FILENO).Indented(text, 0);
 }
 
+bool Chat::Decline(const std::string& text) const {
+  Say(text);
+  return false;
+}
+
 std::optional<std::string> Chat::OwnCommandFor(std::string_view words) const {
   constexpr std::string_view kRepair = "ask -c ";
   if (words == "check") return "/check";
@@ -308,14 +313,12 @@ ExitCode Chat::Pick(const MemberOptions& words) {
   return ExitCode::kOk;
 }
 
-void Chat::PickModel(const std::string& words) {
-  if (Connect() == nullptr) return;
-  if (!words.empty()) {
-    Pick(MembersIn(roster(), words));
-    return;
-  }
+bool Chat::PickModel(const std::string& words) {
+  if (Connect() == nullptr) return false;
+  if (!words.empty()) return Pick(MembersIn(roster(), words)) == ExitCode::kOk;
   Say(Concat("Your next message goes to: ", label_, "\nFor others, add one or several of these:"));
   context_.err << Screen::Of(STDERR_FILENO).Indented(Join(ModelWords(roster()), "\n"));
+  return false;
 }
 
 ExitCode Chat::Attach(const std::string& path) {
@@ -330,12 +333,14 @@ ExitCode Chat::Attach(const std::string& path) {
   return ExitCode::kOk;
 }
 
-void Chat::AttachFiles(const std::string& words) {
+bool Chat::AttachFiles(const std::string& words) {
   if (words.empty()) {
     for (const Attachment& file : files_) Say("Attached: " + file.path);
-    return Say("Add the path of a text, a PDF, an Office file or a picture.");
+    return Decline("Add the path of a text, a PDF, an Office file or a picture.");
   }
-  for (const std::string& path : PathsIn(words)) Attach(path);
+  bool has_all = true;
+  for (const std::string& path : PathsIn(words)) has_all &= Attach(path) == ExitCode::kOk;
+  return has_all;
 }
 
 bool Chat::RequireAnswer() const {
@@ -344,9 +349,9 @@ bool Chat::RequireAnswer() const {
   return has_answer;
 }
 
-void Chat::Check(const std::string& members) {
+bool Chat::Check(const std::string& members) {
   Asking* asking = RequireAnswer() ? ConnectToContinue() : nullptr;
-  if (asking == nullptr) return;
+  if (asking == nullptr) return false;
   const MemberOptions chosen = MembersIn(roster(), members);
   const absl::StatusOr<Readers> checkers = PickReaders(options_, asking->setup, chosen);
   InquiryRequest request = NewRequest();
@@ -354,20 +359,24 @@ void Chat::Check(const std::string& members) {
       checkers.ok() ? checkers->ApplyTo(options_, asking->setup, request) : checkers.status();
   if (!known.ok()) {
     context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(known)));
-    return;
+    return false;
   }
   EarlierConversation& checked = conversation_.value();
-  if (PrepareCheck(*asking, checked, Naming::kShown, chosen, request) != ExitCode::kOk) return;
+  if (PrepareCheck(*asking, checked, Naming::kShown, chosen, request) != ExitCode::kOk) {
+    return false;
+  }
   const AskedTurn asked = AskTurn(*asking, {std::move(request)});
   std::optional<EarlierConversation> amended;
   if (const auto* answered = std::get_if<Answered>(&asked.end)) {
     amended = AddFindings(*asking, checked, Naming::kShown, *answered);
   }
   Show(asked, {.repair = amended ? "ask -c" : ""});
-  if (amended) Advance(kCheckChange, std::move(amended));
+  if (!amended) return false;
+  Advance(kCheckChange, std::move(amended));
+  return true;
 }
 
-void Chat::Explain(const std::string& words) {
+bool Chat::Explain(const std::string& words) {
   ExplainOptions options;
   options.id = shown_ ? shown_->Hex() : "";
   for (const std::string_view word : Split(words, ' ')) {
@@ -381,44 +390,50 @@ void Chat::Explain(const std::string& words) {
       options.answer = word;
     }
   }
-  if (options.id.empty()) return Say("There is no answer to explain yet.");
-  if (Connect() == nullptr) return;
+  if (options.id.empty()) return Decline("There is no answer to explain yet.");
+  if (Connect() == nullptr) return false;
   PutSilentNodesLast(connection_->setup);
   ExplainRound(context_, options, connection_->setup);
   context_.out.flush();
+  return true;  // later lines depend on no explanation
 }
 
-void Chat::Revise(const std::string& /*words*/) {
-  if (!RequireAnswer()) return;
+bool Chat::Revise(const std::string& /*words*/) {
+  if (!RequireAnswer()) return false;
+  if (conversation_.value().is_solo) {
+    return Decline("A revision needs several answers. Run /check, and then ask for a repair.");
+  }
   const std::optional<RoundId> round = conversation_.value().round;
-  if (!round) return Say("Only the council's own, finished answer can be revised.");
+  if (!round) return Decline("Only the council's own, finished answer can be revised.");
   Asking* asking = ConnectToContinue();
-  if (asking == nullptr) return;
+  if (asking == nullptr) return false;
   PlannedTurn turn{.request = NewRequest(), .history = history()};
   ApplyLimits(options_, asking->setup, turn.request);
-  if (PrepareRevision(*asking, round->Hex(), turn) != ExitCode::kOk) return;
+  if (PrepareRevision(*asking, round->Hex(), turn) != ExitCode::kOk) return false;
   turn.before = conversation_.value().turns;
   turn.consented = conversation_.value().check.consented;
   const AskedTurn asked = AskTurn(*asking, std::move(turn));
   Show(asked, {.is_revision = true, .is_stored = true});
   if (!asked.turns || asked.turns->answered == conversation_.value().turns.answered) {
-    return Say("The conversation stays as it was.");
+    return Decline("The conversation stays as it was.");
   }
   if (!conversation_.value().check.turns.empty()) {
     Say("The check was about the earlier answer, so its findings leave the conversation.");
   }
   Advance("the revision", DecodeConversation(*asked.turns));
+  return true;
 }
 
-void Chat::Accept(const std::string& /*words*/) {
-  if (!proposal_) return Say("There is no proposal. /revise can make one.");
+bool Chat::Accept(const std::string& /*words*/) {
+  if (!proposal_) return Decline("There is no proposal. /revise can make one.");
   Asking* asking = Connect();
-  if (asking == nullptr) return;
+  if (asking == nullptr) return false;
   auto accepted = AcceptProposal(*asking, proposal_->Hex(), history());
   auto* turns = std::get_if<StoredTurns>(&accepted);
-  if (turns == nullptr) return;
+  if (turns == nullptr) return false;
   shown_ = std::exchange(proposal_, std::nullopt);
   Advance("the accepted proposal", DecodeConversation(std::move(*turns)));
+  return true;
 }
 
 std::optional<Chat::Change> Chat::TakeLastChange() {
@@ -433,15 +448,16 @@ std::optional<Chat::Change> Chat::TakeLastChange() {
   return Change{present.check.turns.empty() ? kMessageChange : kCheckChange, *std::move(before)};
 }
 
-void Chat::Undo(const std::string& /*words*/) {
+bool Chat::Undo(const std::string& /*words*/) {
   if (!files_.empty()) {
     Say(Concat("Removed ", files_.back().path, " from your next message."));
-    return files_.pop_back();
+    files_.pop_back();
+    return true;
   }
-  if (!conversation_) return Say("There is nothing to undo.");
+  if (!conversation_) return Decline("There is nothing to undo.");
   const std::optional<Change> change = TakeLastChange();
   if (!change)
-    return Say("Cannot go back further. 'decentctl chat ID' resumes at any earlier answer.");
+    return Decline("Cannot go back further. 'decentctl chat ID' resumes at any earlier answer.");
   const StoredTurns& earlier = change->before;
   const absl::Status stored =
       options_.no_history ? absl::OkStatus() : connection_->asking.last.Replace(earlier);
@@ -449,14 +465,18 @@ void Chat::Undo(const std::string& /*words*/) {
   SetConversation(earlier.empty() ? std::nullopt : DecodeConversation(earlier));
   proposal_.reset();
   shown_ = conversation_ ? conversation_->round : std::nullopt;
-  if (!conversation_) return Say(Concat("Removed ", change->name, ". The conversation is empty."));
+  if (!conversation_) {
+    Say(Concat("Removed ", change->name, ". The conversation is empty."));
+    return true;
+  }
   const auto turns = conversation_->WithoutCheck();
   const auto question = std::ranges::find(turns.rbegin(), turns.rend(), "user", &ChatMessage::role);
   Say(Concat("Removed ", change->name, ". The conversation now ends with the turn \"",
              question == turns.rend() ? "" : TitleOf({*question}), "\"."));
+  return true;
 }
 
-void Chat::BeginAnew(const std::string& /*words*/) {
+bool Chat::BeginAnew(const std::string& /*words*/) {
   Say("This is a new conversation.");
   for (const Attachment& file : std::exchange(files_, {})) {
     Say(Concat("Removed ", file.path, " from your next message."));
@@ -467,6 +487,7 @@ void Chat::BeginAnew(const std::string& /*words*/) {
   proposal_.reset();
   readers_.adds_all = false;
   SetConversation(std::nullopt);
+  return true;
 }
 
 void Chat::AdviseToResume() const {

@@ -54,15 +54,16 @@ class Chat {
   // False if the conversation lacks the message afterwards.
   bool Send(std::string text);
 
-  // The commands. Their argument is trimmed, and can be empty.
-  void PickModel(const std::string& words);
-  void AttachFiles(const std::string& words);
-  void Check(const std::string& members);
-  void Explain(const std::string& words);
-  void Revise(const std::string& words);
-  void Accept(const std::string& words);
-  void Undo(const std::string& words);
-  void BeginAnew(const std::string& words);
+  // The commands. Their argument is trimmed, and can be empty. False if the command has not had
+  // its usual effect.
+  bool PickModel(const std::string& words);
+  bool AttachFiles(const std::string& words);
+  bool Check(const std::string& members);
+  bool Explain(const std::string& words);
+  bool Revise(const std::string& words);
+  bool Accept(const std::string& words);
+  bool Undo(const std::string& words);
+  bool BeginAnew(const std::string& words);
 
   // Prints the command that resumes the conversation with the present prompt, if there is one.
   void AdviseToResume() const;
@@ -98,6 +99,7 @@ class Chat {
   void SetConversation(std::optional<EarlierConversation> conversation);
   bool RequireAnswer() const;
   void Say(const std::string& text) const;
+  bool Decline(const std::string& text) const;  // says it, and returns false
   std::optional<std::string> OwnCommandFor(std::string_view words) const;
 
   const Invocation::OwnCommands own_commands_;

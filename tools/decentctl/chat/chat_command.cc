@@ -25,8 +25,12 @@ void Converse(Chat& chat, LineEditor& editor) {
     Interruption::Dismiss();
     if (!typed) return;
     if (typed->IsCommand()) {
-      if (!RunSlashCommand(chat, typed->Whole())) return;
+      const CommandEnd end = RunSlashCommand(chat, typed->Whole());
+      if (end == CommandEnd::kExit) return;
+      // The next line can be meant only for the readers that this command has failed to choose.
+      if (end == CommandEnd::kFailed) editor.HoldTypedKeys();
     } else if (!chat.Send(typed->Whole())) {
+      editor.HoldTypedKeys();
       const Screen screen = Screen::Of(STDERR_FILENO);
       context.err << screen.Indented(
           "Enter sends your text again. Ctrl-U clears it, and Up brings it back.", 0);

@@ -124,8 +124,10 @@ class Keyboard {
     }
   }
 
+  size_t held_lines() const { return held_.size(); }
+
+  // REQUIRES: it holds one.
   void ReleaseLine() {
-    if (held_.empty()) return;
     unread_.insert(0, held_.front());
     held_.pop_front();
   }
@@ -188,7 +190,7 @@ class Libedit : public LineEditor {
     prompt_ = Wide(is_bold ? Concat("\1\x1b[1m\1", prompt, "\1\x1b[0m\1 ") : plain_prompt_);
     text_ = std::move(draft);
     while (true) {
-      if (text_.shown().empty()) keyboard_.ReleaseLine();
+      if (keyboard_.held_lines() > 0) OfferHeldLine();
       EditOnce();
       if (ending_ == Ending::kEnd) return std::nullopt;
       if (ending_ == Ending::kSuspend) {
@@ -219,6 +221,16 @@ class Libedit : public LineEditor {
     void* self = nullptr;
     el_get(editor, EL_CLIENTDATA, &self);
     return *static_cast<Libedit*>(self);
+  }
+
+  void OfferHeldLine() {
+    HoldTypedKeys();  // later lines would continue this one
+    if (!text_.shown().empty()) return;
+    std::cerr << Screen::Of(STDERR_FILENO)
+                     .Indented(Concat("Typed ahead: ", FormatCount(keyboard_.held_lines(), "line"),
+                                      ". Enter sends the first one, and Ctrl-C drops it."),
+                               0);
+    keyboard_.ReleaseLine();
   }
 
   // The rest of decentctl assumes these codes too. So the editor needs no database of terminals,

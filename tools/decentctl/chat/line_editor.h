@@ -30,8 +30,9 @@ class LineEditor {
   // Returns after Enter, with a text that is not blank. No value after Ctrl-D, or if the terminal
   // is gone. `prompt` is printable, and the editor begins with `draft`.
   virtual std::optional<TypedText> Read(const std::string& prompt, TypedText draft) = 0;
-  // Takes the keys that wait in the terminal, because a question interrupts the person. Each later
-  // Read without a draft then begins with one of these lines, and waits for Enter.
+  // Takes the keys that wait in the terminal, because the person has typed them before a question
+  // or a failure. Each later Read without a draft begins with one of these lines, and waits for
+  // Enter.
   virtual void HoldTypedKeys() = 0;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 struct SlashCommand {
   std::string_view name, argument, help;
-  void (Chat::*run)(const std::string& argument);  // null for the last two
+  bool (Chat::*run)(const std::string& argument);  // null for the last two
 };
 
 constexpr SlashCommand kSlashCommands[] = {
@@ -106,7 +106,7 @@ Completions PathsThatBeginWith(std::string_view path) {
 
 }  // namespace
 
-bool RunSlashCommand(Chat& chat, std::string_view line) {
+CommandEnd RunSlashCommand(Chat& chat, std::string_view line) {
   const size_t end = std::min(line.find_first_of(" \t\n"), line.size());
   std::string_view name = line.substr(0, end);
   const std::string argument(Trim(line.substr(end)));
@@ -116,17 +116,19 @@ bool RunSlashCommand(Chat& chat, std::string_view line) {
   const auto* command = std::ranges::find(kSlashCommands, name, &SlashCommand::name);
   if (command == std::end(kSlashCommands)) {
     RejectUnknownCommand(chat.context(), name);
-  } else if (name == "/help") {
+    return CommandEnd::kFailed;
+  }
+  if (name == "/help") {
     PrintSlashHelp(chat.context());
-  } else if (command->argument.empty() && !argument.empty()) {
+    return CommandEnd::kDone;
+  }
+  if (command->argument.empty() && !argument.empty()) {
     chat.context().Fail(ExitCode::kUsage,
                         Concat(name, " takes no further words, so nothing was done"));
-  } else if (name == "/exit") {
-    return false;
-  } else {
-    (chat.*command->run)(argument);
+    return CommandEnd::kFailed;
   }
-  return true;
+  if (name == "/exit") return CommandEnd::kExit;
+  return (chat.*command->run)(argument) ? CommandEnd::kDone : CommandEnd::kFailed;
 }
 
 Completions CompleteSlashCommand(const Roster& roster, std::string_view line) {

@@ -37,7 +37,8 @@ class TypedText {
   std::vector<std::string> pasted_slashes_;  // the first two bytes of each such paste at the start
 };
 
-// Divides a terminal's input at each Enter, and omits empty lines. A paste and Alt-Enter end no line.
+// Divides a terminal's input at each Enter, and omits empty lines. A paste and Alt-Enter end no
+// line.
 std::vector<std::string> LinesOfKeys(std::string_view keys);
 
 // The rows that a text fills if the terminal wraps it.
