@@ -1,5 +1,7 @@
 #include "node/spending/meter.h"
 
+#include <array>
+
 #include "node/base/text/unicode.h"
 
 namespace decentd::spending {
@@ -13,13 +15,21 @@ constexpr int TenthsOfTokenPerByte(char32_t code) {
   return code < 0x80 || is_rare ? 7 : 4;
 }
 
+// The processor cannot predict the comparisons above.
+constexpr auto kTenthsOfAscii = [] {
+  std::array<int, 0x80> tenths{};
+  for (char32_t code = 0; code < tenths.size(); ++code) tenths[code] = TenthsOfTokenPerByte(code);
+  return tenths;
+}();
+
 }  // namespace
 
 int64_t PromptTokens(std::string_view text) {
   int64_t tenths = 0;
   while (!text.empty()) {
     const int64_t bytes = std::ssize(text);
-    const int per_byte = TenthsOfTokenPerByte(TakeCharacter(text));
+    const char32_t code = TakeCharacter(text);
+    const int per_byte = code < 0x80 ? kTenthsOfAscii[code] : TenthsOfTokenPerByte(code);
     tenths += per_byte * (bytes - std::ssize(text));
   }
   return (tenths + 9) / 10;

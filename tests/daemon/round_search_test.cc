@@ -65,6 +65,26 @@ TEST(SearchWords, AnyBytesAroundAWordDoNotHideIt) {
   }
 }
 
+// An invisible character makes a word of ASCII take the way of other scripts.
+TEST(SearchWords, AreTheSameWithAndWithoutInvisibleCharacters) {
+  const std::vector<std::string> pieces = {"é", "\u0301", "ı", "。", "Ａ", "\xE2", " ", "abcdefgh"};
+  std::mt19937 random(1);
+  for (int i = 0; i < 2000; ++i) {
+    std::string plain, marked;
+    for (size_t left = random() % 12; left > 0; --left) {
+      const std::string piece = random() % 2 == 0
+                                    ? pieces[random() % pieces.size()]
+                                    : std::string(1, static_cast<char>(random() % 128));
+      plain += piece;
+      Append(marked, piece, "\u200B");
+    }
+    const std::string words = SearchWords(plain);
+    ASSERT_EQ(words, SearchWords(marked)) << plain;
+    const auto each = Split(words, ' ');
+    ASSERT_EQ(std::ranges::adjacent_find(each, std::greater_equal()), each.end()) << words;
+  }
+}
+
 class RoundSearch : public ::testing::Test {
  protected:
   static constexpr int64_t kHourMs = 3'600'000;

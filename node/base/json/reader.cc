@@ -39,10 +39,16 @@ std::string CauseOf(std::string_view text, size_t at, std::string_view message) 
 }
 
 // Ends the library's parser at the first problem.
-class LimitChecker final : public nlohmann::json::json_sax_t {
+class LimitChecker : public nlohmann::json::json_sax_t {
  public:
   LimitChecker(std::string_view text, const JsonLimits& limits) : text_(text), limits_(limits) {}
-  const absl::Status& status() const { return status_; }
+
+  absl::Status Parse() {
+    if (!nlohmann::json::sax_parse(text_, this)) return status_;
+    // The library treats this byte as the end, and would ignore the rest.
+    const size_t zero = text_.find('\0');
+    return zero == text_.npos ? absl::OkStatus() : ErrorAt(text_, zero, "unexpected zero byte");
+  }
 
   bool null() override { return Value(); }
   bool boolean(bool) override { return Value(); }
@@ -71,6 +77,17 @@ class LimitChecker final : public nlohmann::json::json_sax_t {
     return false;
   }
 
+ protected:
+  bool Value() { return Within(++values_, limits_.max_values, "values"); }
+  bool Open() {
+    open_.emplace_back();
+    return Value() && Within(open_.size(), limits_.max_depth, "nested levels");
+  }
+  bool Close() {
+    open_.pop_back();
+    return true;
+  }
+
  private:
   struct Container {
     size_t members = 0;
@@ -82,15 +99,6 @@ class LimitChecker final : public nlohmann::json::json_sax_t {
     status_ = absl::OutOfRangeError(absl::StrCat("more than ", limit, " ", what));
     return false;
   }
-  bool Value() { return Within(++values_, limits_.max_values, "values"); }
-  bool Open() {
-    open_.emplace_back();
-    return Value() && Within(open_.size(), limits_.max_depth, "nested levels");
-  }
-  bool Close() {
-    open_.pop_back();
-    return true;
-  }
 
   const std::string_view text_;
   const JsonLimits limits_;
@@ -99,31 +107,31 @@ class LimitChecker final : public nlohmann::json::json_sax_t {
   absl::Status status_;
 };
 
+// Builds the value while it checks the limits, so the text is parsed once.
 // The library's own builder copies all members of an ordered object whenever the object grows, at
 // each level of nesting. This one moves each value into an object of the final size.
 template <class Json>
-class ValueBuilder final : public nlohmann::json::json_sax_t {
+class ValueBuilder final : public LimitChecker {
  public:
-  explicit ValueBuilder(bool exact) : exact_(exact) {}
+  ValueBuilder(std::string_view text, const JsonLimits& limits, bool exact)
+      : LimitChecker(text, limits), exact_(exact) {}
   Json Take() { return std::move(values_.front()); }
 
-  bool null() override { return Add(nullptr); }
-  bool boolean(bool value) override { return Add(value); }
-  bool number_integer(number_integer_t value) override { return Add(value); }
-  bool number_unsigned(number_unsigned_t value) override { return Add(value); }
+  bool null() override { return Value() && Add(nullptr); }
+  bool boolean(bool value) override { return Value() && Add(value); }
+  bool number_integer(number_integer_t value) override { return Value() && Add(value); }
+  bool number_unsigned(number_unsigned_t value) override { return Value() && Add(value); }
   bool number_float(number_float_t value, const string_t& text) override {
-    return Add(exact_ ? Json::binary(std::vector<uint8_t>(text.begin(), text.end())) : Json(value));
+    return Value() &&
+           Add(exact_ ? Json::binary(std::vector<uint8_t>(text.begin(), text.end())) : Json(value));
   }
-  bool string(string_t& value) override { return Add(value); }
+  bool string(string_t& value) override { return Value() && Add(value); }
   bool binary(binary_t&) override { return false; }
-  bool key(string_t& name) override { return Add(name); }
-  bool start_object(size_t) override { return Open(); }
-  bool start_array(size_t) override { return Open(); }
-  bool parse_error(size_t, const std::string&, const nlohmann::json::exception&) override {
-    return false;
-  }
+  bool key(string_t& name) override { return LimitChecker::key(name) && Add(name); }
+  bool start_object(size_t) override { return Open() && Begin(); }
+  bool start_array(size_t) override { return Open() && Begin(); }
 
-  bool end_array() override { return Close(std::exchange(values_, {})); }
+  bool end_array() override { return Close() && End(std::exchange(values_, {})); }
 
   bool end_object() override {
     typename Json::object_t object;
@@ -131,7 +139,7 @@ class ValueBuilder final : public nlohmann::json::json_sax_t {
     for (size_t i = 0; i < values_.size(); i += 2) {
       object[values_[i].template get_ref<const std::string&>()] = std::move(values_[i + 1]);
     }
-    return Close(std::move(object));
+    return Close() && End(std::move(object));
   }
 
  private:
@@ -139,11 +147,11 @@ class ValueBuilder final : public nlohmann::json::json_sax_t {
     values_.push_back(std::move(value));
     return true;
   }
-  bool Open() {
+  bool Begin() {
     outer_.push_back(std::exchange(values_, {}));
     return true;
   }
-  bool Close(Json container) {
+  bool End(Json container) {
     values_ = std::move(outer_.back());
     outer_.pop_back();
     return Add(std::move(container));
@@ -180,20 +188,16 @@ std::string WithoutHalfPairs(std::string text) {
 template <class Json>
 absl::Status BuildValue(std::string_view text, Json& value, const JsonLimits& limits, bool exact) {
   const std::string whole = WithoutHalfPairs(std::string(text));
-  absl::Status status = CheckJson(whole, limits);
-  ValueBuilder<Json> builder(exact);
-  if (status.ok() && nlohmann::json::sax_parse(whole, &builder)) value = builder.Take();
+  ValueBuilder<Json> builder(whole, limits, exact);
+  absl::Status status = builder.Parse();
+  if (status.ok()) value = builder.Take();
   return status;
 }
 
 }  // namespace
 
 absl::Status CheckJson(std::string_view text, const JsonLimits& limits) {
-  LimitChecker checker(text, limits);
-  if (!nlohmann::json::sax_parse(text, &checker)) return checker.status();
-  // The library treats this byte as the end, and would ignore the rest.
-  const size_t zero = text.find('\0');
-  return zero == text.npos ? absl::OkStatus() : ErrorAt(text, zero, "unexpected zero byte");
+  return LimitChecker(text, limits).Parse();
 }
 
 template <class Json>

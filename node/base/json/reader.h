@@ -1,5 +1,5 @@
 // The JSON reader of all programs. Copying or printing deep JSON exhausts the stack, and large
-// ordered objects need quadratic time, so each text is checked against limits before a value is
+// ordered objects need quadratic time, so each text is checked against limits while its value is
 // built. tools/lint/json_readers.py rejects other calls of the library's parser. Thread-safe.
 #pragma once
 

@@ -34,12 +34,12 @@ char32_t AsciiDigit(char32_t code) {
 
 }  // namespace
 
-char32_t TakeCharacter(std::string_view& text) {
+FirstCharacter DecodeFirstCharacter(std::string_view text) {
   utf8proc_int32_t code = 0;
   const utf8proc_ssize_t length = utf8proc_iterate(
       reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &code);
-  text.remove_prefix(length > 0 ? static_cast<size_t>(length) : 1);
-  return length > 0 ? static_cast<char32_t>(code) : kReplacementCharacter;
+  if (length <= 0) return {kReplacementCharacter, 1};
+  return {static_cast<char32_t>(code), static_cast<size_t>(length)};
 }
 
 std::string Utf8Of(char32_t code) {

@@ -8,8 +8,21 @@
 
 namespace decentd {
 
+// The first character of a text.
+struct FirstCharacter {
+  char32_t code;
+  size_t bytes;
+};
+FirstCharacter DecodeFirstCharacter(std::string_view text);
+
 // Removes the first character from `text`, and returns it. REQUIRES: the text is not empty.
-char32_t TakeCharacter(std::string_view& text);
+// Inline, because loops over whole prompts call it.
+inline char32_t TakeCharacter(std::string_view& text) {
+  const auto byte = static_cast<unsigned char>(text.front());
+  const auto [code, bytes] = byte < 0x80 ? FirstCharacter{byte, 1} : DecodeFirstCharacter(text);
+  text.remove_prefix(bytes);
+  return code;
+}
 std::string Utf8Of(char32_t code);
 
 // Whether the character controls, hides or reorders text, or has no shape. The selectors that

@@ -54,12 +54,9 @@ uint64_t FewTokens(std::string_view text) {
   uint64_t parts = 0;
   for (char32_t previous = 0; !text.empty();) {
     const char32_t code = TakeCharacter(text);
-    if (std::exchange(previous, code) == code) continue;
-    if (IsWideCharacter(code)) {
-      parts += kToken / 2;
-    } else {
-      parts += code < 0x80 ? kToken / 6 : kToken / 5;
-    }
+    uint64_t part = kToken / 6;
+    if (code >= 0x80) part = IsWideCharacter(code) ? kToken / 2 : kToken / 5;
+    parts += std::exchange(previous, code) == code ? 0 : part;
   }
   return parts / kToken;
 }

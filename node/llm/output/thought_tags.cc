@@ -60,7 +60,8 @@ std::optional<ThoughtTag> ThoughtTagAt(std::string_view text, size_t at) {
 }
 
 std::optional<ThoughtTag> FindThoughtTag(std::string_view text, size_t from) {
-  for (size_t at = from; (at = text.find_first_of("<[\xE2", at)) != text.npos; ++at) {
+  for (size_t at = from; at < text.size(); ++at) {
+    if (text[at] != '<' && text[at] != '[' && text[at] != '\xE2') continue;
     if (auto tag = ThoughtTagAt(text, at)) return tag;
   }
   return std::nullopt;
