@@ -14,7 +14,7 @@ namespace decentd::pace {
 inline constexpr size_t kMaxBatch = 4096;  // inputs
 
 // An output that is not urgent waits this long, to share a disk write with the next outputs.
-inline constexpr auto kLongestHold = std::chrono::milliseconds(5);
+inline constexpr auto kLongestHold = std::chrono::milliseconds(20);
 
 // How long a node waits after a batch before it processes the next inputs. Under load, it then
 // sends fewer and larger Votes, which saves signature checks at every peer. A single open round

@@ -98,6 +98,8 @@ class Replica {
     std::vector<RoundEvent> events;      // seq = position + 1
     Disposition disposition = Disposition::kNoAnswer;         // set before the event kCertified
     std::optional<int64_t> flush_by_ms;  // for the collected votes
+    // The Query and its Sponsors, until they share a frame with this node's first statement.
+    std::vector<std::shared_ptr<const Envelope>> unrelayed;
     bool unsent = false;                 // this node has had no link since it sponsored the round
     bool stranded = false;               // as in RoundSummary
     std::optional<int64_t> blocked_since_ms;
@@ -186,6 +188,7 @@ class Replica {
   void Join(Admission::Joined joined, bool sponsor, std::optional<NodeIndex> from = std::nullopt);
   // Stores a large Query in parts, and returns those that are new.
   std::vector<std::string> StoreParts(OpenRound& open);
+  void RelayQuery(OpenRound& open);
   void EndQueryFetch(const RoundId& id);
   // Passes the event to the round. If the round accepts it, journals it and returns true.
   bool Deliver(OpenRound& open, const Event& event);

@@ -85,7 +85,7 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
   } else {
     journal::AppendQuery(joined.query, &open.record);
     // Otherwise, the Query would overtake its cancellation. A request for it returns both.
-    if (!cancelled) out_.Relay(*joined.query.envelope());
+    if (!cancelled) open.unrelayed.push_back(joined.query.envelope());
   }
   if (!halted_.empty()) open.round.Silence();
   if (from) HoldIfRelayed(open, *from);
@@ -96,10 +96,17 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
   if (!absent.Empty()) Deliver(open, event::UnlinkedChanged{absent});
   for (const Event& event : joined.events) {
     if (const auto* s = std::get_if<event::SponsorReceived>(&event)) {
-      out_.Relay(*s->sponsor.envelope());
+      open.unrelayed.push_back(s->sponsor.envelope());
     }
     Receive(open, event, std::nullopt);
   }
+  // A peer with a link to the sponsor needs this copy only if the sponsor is faulty.
+  const bool is_awaited = !open.sponsor || !forwarding_.Dependants(*open.sponsor).Empty();
+  if (is_awaited || open.round.silent()) RelayQuery(open);
+}
+
+void Replica::RelayQuery(OpenRound& open) {
+  for (const auto& envelope : std::exchange(open.unrelayed, {})) out_.Relay(*envelope);
 }
 
 std::vector<std::string> Replica::StoreParts(OpenRound& open) {
@@ -276,6 +283,7 @@ AnyVerified Replica::SignAndJournal(OpenRound& open, const Statement& statement)
   journal::AppendOwn(envelope, &open.record);
   if (const auto* decision = std::get_if<Decision>(&statement)) QueueLeaf(open, decision->verdict);
   exchange_.OnChange(open.round.id(), now_.monotonic_ms);
+  RelayQuery(open);
   out_.Relay(envelope);
   return verifier_.TrustOwn(std::move(envelope));
 }

@@ -113,8 +113,34 @@ class Relay : public LoneReplica {
     }
     return authors;
   }
+  // The kinds of the round's messages for all peers, in their order.
+  std::vector<Kind> SentToAll(std::vector<Input> inputs) {
+    std::vector<Kind> kinds;
+    for (const Action& action : replica_->Process(std::move(inputs), Time()).actions) {
+      const auto* send = std::get_if<action::Send>(&action);
+      if (send == nullptr || send->peer) continue;
+      for (const auto& envelope : send->frame->envelopes().envelopes()) {
+        kinds.push_back(static_cast<Kind>(envelope.kind()));
+      }
+    }
+    std::erase(kinds, Kind::kHeartbeat);
+    return kinds;
+  }
   int wants_ = 0;
 };
+
+TEST_F(Relay, TheQueryLeavesWithTheFirstStatementIfEachPeerHasALinkToItsSponsor) {
+  for (const int peer : {1, 2, 3}) Link(peer, {0, 1, 2, 3});
+  EXPECT_THAT(SentToAll({From(1, query_), From(1, signed_.Say(1, Sponsor{id_}))}), IsEmpty());
+  now_ms_ += 100;
+  EXPECT_THAT(SentToAll({}), ElementsAre(Kind::kQuery, Kind::kSponsor, Kind::kVotes));
+}
+
+TEST_F(Relay, TheQueryLeavesImmediatelyIfAPeerDependsOnIt) {
+  for (const int peer : {1, 2, 3}) Link(peer, {0});
+  EXPECT_THAT(SentToAll({From(1, query_), From(1, signed_.Say(1, Sponsor{id_}))}),
+              ElementsAre(Kind::kQuery, Kind::kSponsor));
+}
 
 TEST_F(Relay, AFullMeshForwardsNoMessage) {
   Link(1, {0, 2, 3});
