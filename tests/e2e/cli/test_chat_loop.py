@@ -178,6 +178,29 @@ class Loop(unittest.TestCase):
         chat.await_text("llama> Last$")
         self.assertEqual(self.heard(), ["Private"])
 
+    def test_a_command_replaces_a_failed_text(self):
+        chat = self.chat("-m", "gpt")
+        self.models.fail(1, ANSWER, "no credit")
+        chat.enter("Fails")
+        self.asked()
+        chat.enter("/model llama")
+        self.assertEqual((chat.prompt, self.asked()), ("llama", set()))
+        chat.enter(UP + UP + "/ok")
+        self.assertEqual(self.heard(), ["Fails/ok"])
+
+    def test_ctrl_c_keeps_typed_lines_and_new_names_the_last_answer(self):
+        chat = self.chat("-m", "llama")
+        chat.enter("Kept")
+        self.models.hold(0, ANSWER)
+        chat.type("Stopped\r")
+        self.models.wait_for_held(0, ANSWER)
+        chat.type("/new\r" + CTRL_C)
+        chat.await_text("llama> /new$")
+        named = re.search(r"decentctl chat (\w+)", chat.enter(""))[1]
+        self.models.release()
+        chat.enter("Other")
+        self.assertIn("> Kept", self.chat(named).opening)
+
     def test_a_late_revision_without_a_new_answer_keeps_the_findings_of_a_check(self):
         named = self.home.json("ask", "Dose?")["round_id"]
         self.home.run("check")

@@ -481,7 +481,11 @@ bool Chat::BeginAnew(const std::string& /*words*/) {
   for (const Attachment& file : std::exchange(files_, {})) {
     Say(Concat("Removed ", file.path, " from your next message."));
   }
-  PrintResumingCommand("");  // a choice since the last turn is meant for the new conversation
+  // -c will mean the new conversation, and so does a choice since the last turn.
+  const bool is_stopped = conversation_ && conversation_->stopped;
+  const auto earlier =
+      is_stopped ? DecodeConversation({conversation_->turns.answered}) : std::move(conversation_);
+  if (earlier && earlier->round) PrintResumingCommand(*earlier, "");
   changes_.clear();
   shown_.reset();
   proposal_.reset();
@@ -494,16 +498,17 @@ void Chat::AdviseToResume() const {
   if (!conversation_) return;
   Readers resumed;
   resumed.Follow(roster(), *conversation_);
-  PrintResumingCommand(LabelFor(resumed) == label_ ? "" : " -m " + up::ShellWord(label_));
+  PrintResumingCommand(*conversation_,
+                       LabelFor(resumed) == label_ ? "" : " -m " + up::ShellWord(label_));
 }
 
-void Chat::PrintResumingCommand(const std::string& flags) const {
-  if (!conversation_) return;
+void Chat::PrintResumingCommand(const EarlierConversation& conversation,
+                                const std::string& flags) const {
   // A stopped message and an accepted proposal are in no proof.
-  const std::optional<RoundId>& round = conversation_->round;
+  const std::optional<RoundId>& round = conversation.round;
   if (!round && (options_.no_history || !connection_->setup.config)) return;
   const std::string command = round ? "chat " + ShortId(*round) : "chat -c";
-  context_.err << "To resume \"" << TitleOf(conversation_->messages())
+  context_.err << "To resume \"" << TitleOf(conversation.messages())
                << "\": " << context_.invocation.Advised(command + flags) << "\n";
 }
 

@@ -91,7 +91,8 @@ class Chat {
   // The members that the gate would ask, or none for all of them.
   MemberList NextReaders(const Readers& readers) const;
   std::string LabelFor(const Readers& readers) const;
-  void PrintResumingCommand(const std::string& flags) const;
+  void PrintResumingCommand(const EarlierConversation& conversation,
+                            const std::string& flags) const;
   void Show(const AskedTurn& asked, Presentation how);
   void Advance(std::string change, std::optional<EarlierConversation> next);
   // Removes it from `changes_`. No value if the state before it is unknown.

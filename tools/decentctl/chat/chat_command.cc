@@ -21,6 +21,7 @@ void Converse(Chat& chat, LineEditor& editor) {
   TypedText draft;
   while (true) {
     context.err << "\n";
+    if (Interruption::Count() > 0) editor.HoldTypedKeys();
     std::optional<TypedText> typed = editor.Read(chat.Prompt(), std::exchange(draft, {}));
     Interruption::Dismiss();
     if (!typed) return;
@@ -33,7 +34,7 @@ void Converse(Chat& chat, LineEditor& editor) {
       editor.HoldTypedKeys();
       const Screen screen = Screen::Of(STDERR_FILENO);
       context.err << screen.Indented(
-          "Enter sends your text again. Ctrl-U clears it, and Up brings it back.", 0);
+          "Enter sends your text again. Ctrl-U or a command clears it, and Up brings it back.", 0);
       draft = *std::move(typed);
     }
   }

@@ -27,6 +27,7 @@ namespace {
 
 constexpr char kMarkPastes[] = "\x1b[?2004h", kPlainPastes[] = "\x1b[?2004l";
 constexpr wchar_t kKeyOfDraft[] = L"\x1f";  // Read sends it, so that a handler inserts the draft
+constexpr wchar_t kKeyOfClear = L'\x15';    // Ctrl-U
 constexpr size_t kMaxListedCandidates = 60;
 
 // libedit asks the C library for the widths of characters. The archive has its own C library, whose
@@ -78,7 +79,7 @@ std::string CommonBeginning(const std::vector<std::string>& texts) {
 }
 
 // The bytes of standard input. A paste is read in blocks, and all else singly, so that the keys of
-// later lines stay with the terminal, where Ctrl-C discards them.
+// later lines stay with the terminal until a Read or Hold needs them.
 class Keyboard {
  public:
   // No value at the end of the input.
@@ -179,6 +180,7 @@ class Libedit : public LineEditor {
         +[](EditLine* editor, wchar_t* key) { return Of(editor).ReadKey(*key); });
     // Ctrl-C is then a key, and a paste keeps its bytes.
     el_set(editor_, EL_SETTY, "-d", "-isig", "-icrnl", "-inlcr", nullptr);
+    el_set(editor_, EL_SETTY, "-x", "+noflsh", nullptr);  // Ctrl-C keeps the keys typed ahead
     DescribeTerminal();
     BindKeys();
     return absl::OkStatus();
@@ -189,6 +191,7 @@ class Libedit : public LineEditor {
     plain_prompt_ = prompt + " ";
     prompt_ = Wide(is_bold ? Concat("\1\x1b[1m\1", prompt, "\1\x1b[0m\1 ") : plain_prompt_);
     text_ = std::move(draft);
+    has_untouched_draft_ = !text_.shown().empty();
     while (true) {
       if (keyboard_.held_lines() > 0) OfferHeldLine();
       EditOnce();
@@ -225,12 +228,12 @@ class Libedit : public LineEditor {
 
   void OfferHeldLine() {
     HoldTypedKeys();  // later lines would continue this one
-    if (!text_.shown().empty()) return;
-    std::cerr << Screen::Of(STDERR_FILENO)
-                     .Indented(Concat("Typed ahead: ", FormatCount(keyboard_.held_lines(), "line"),
-                                      ". Enter sends the first one, and Ctrl-C drops it."),
-                               0);
-    keyboard_.ReleaseLine();
+    const bool is_free = text_.shown().empty();
+    const std::string notice = Concat(
+        "Typed ahead: ", FormatCount(keyboard_.held_lines(), "line"),
+        is_free ? ". Enter sends the first one, and Ctrl-C drops it." : ", after this text.");
+    std::cerr << Screen::Of(STDERR_FILENO).Indented(notice, 0);
+    if (is_free) keyboard_.ReleaseLine();
   }
 
   // The rest of decentctl assumes these codes too. So the editor needs no database of terminals,
@@ -307,6 +310,10 @@ class Libedit : public LineEditor {
     if (Line().buffer == Line().lastchar) text_.SetShown("");
     FollowWidth();
     key = static_cast<wchar_t>(*code);
+    if (std::exchange(has_untouched_draft_, false) && key == '/') {  // it begins a command
+      el_wpush(editor_, L"/");
+      key = kKeyOfClear;
+    }
     return 1;
   }
 
@@ -435,6 +442,7 @@ class Libedit : public LineEditor {
   std::string plain_prompt_;
   size_t columns_ = 0;  // for which the editor has drawn the text
   TypedText text_;      // its shown text is only up to date after NoteLine
+  bool has_untouched_draft_ = false;
   Ending ending_ = Ending::kEnter;
   std::vector<TypedText> history_;
   size_t recalled_ = 0;  // the entry that the editor shows, or the size of the history
