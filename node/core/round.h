@@ -3,8 +3,8 @@
 // verdict and signs it. No I/O, clock, threads or randomness; not thread-safe.
 //
 // The runtime signs the statements in Effects::say and returns them through Step. They count only
-// then. Votes are collected until Flush, which the runtime must call within MaxHoldMs
-// (SPEC.md, section 6).
+// then. Votes are collected until Flush, which the runtime calls after MaxHoldMs, or after a
+// multiple of it (SPEC.md, section 6).
 #pragma once
 
 #include <map>

@@ -9,11 +9,8 @@
 namespace decentd {
 namespace {
 
-// If all members deliver, a hold ends with the last of them, and so delays no round.
-constexpr int64_t kMaxAwaitedHoldMs = 15;  // for votes that other nodes wait for
-constexpr int64_t kMaxHoldMs = 40;
-// A replay silences a round whose journal ends with a hold of 0, so no further case may have one.
-constexpr int64_t kMinHoldMs = 1;
+constexpr int64_t kMaxAwaitedHoldMs = 3;  // for votes that other nodes wait for
+constexpr int64_t kMaxHoldMs = 20;
 
 // Only in large councils.
 constexpr int64_t kMaxWaveHoldMs = 500;  // half of the shortest patience
@@ -31,11 +28,8 @@ bool IsAwaited(const Vote& vote, NodeIndex self) {
 // Members can finish at the same time, and the phase needs the last one anyway.
 int64_t BriefHoldMs(const Vote& vote, const SetAgreement& set, NodeIndex self) {
   if (!IsAwaited(vote, self)) return kMaxHoldMs;
-  if (!std::holds_alternative<vote::Echo>(vote)) {
-    return set.certified_judged() ? 0 : kMaxAwaitedHoldMs;
-  }
-  if (set.judged_all()) return 0;
-  return set.judged_linked() ? kMinHoldMs : kMaxAwaitedHoldMs;
+  if (std::holds_alternative<vote::Echo>(vote)) return set.judged_all() ? 0 : kMaxAwaitedHoldMs;
+  return set.certified_judged() ? 0 : kMaxAwaitedHoldMs;
 }
 
 // Whether the vote also occurs if all slots count.

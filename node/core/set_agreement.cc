@@ -256,11 +256,6 @@ bool SetAgreement::judged_all() const {
   return std::ranges::all_of(members_, [](const auto& one) { return one.second.judged; });
 }
 
-bool SetAgreement::judged_linked() const {
-  return std::ranges::all_of(
-      members_, [&](const auto& one) { return one.second.judged || unlinked_.Has(one.first); });
-}
-
 bool SetAgreement::certified_judged() const {
   return std::ranges::all_of(
       members_, [](const auto& one) { return one.second.certified || !one.second.judged; });

@@ -59,7 +59,6 @@ class SetAgreement {
   bool OthersGaveUp(NodeIndex author) const;
 
   bool judged_all() const;        // a proposal of each author was checked
-  bool judged_linked() const;     // the same, apart from authors without a link
   bool certified_judged() const;  // each checked proposal has its certificate
 
   uint32_t soft_ms() const { return soft_ms_; }

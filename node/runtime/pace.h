@@ -16,6 +16,13 @@ inline constexpr size_t kMaxBatch = 4096;  // inputs
 // An output that is not urgent waits this long, to share a disk write with the next outputs.
 inline constexpr auto kLongestHold = std::chrono::milliseconds(20);
 
+// If all nodes have direct links, each receives the last proposal at about the same time, and this
+// ends its hold of votes. Longer holds then share more signatures and syncs, and delay no round.
+inline int64_t HoldInFullMeshMs(int64_t hold_ms) {
+  constexpr int64_t kFactor = 5, kLongestMs = 40;
+  return std::min(kFactor * hold_ms, kLongestMs);
+}
+
 // How long a node waits after a batch before it processes the next inputs. Under load, it then
 // sends fewer and larger Votes, which saves signature checks at every peer. A single open round
 // never waits.

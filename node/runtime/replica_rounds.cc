@@ -4,6 +4,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
+#include "node/core/council_size.h"
 #include "node/core/nonce_marks.h"
 #include "node/core/query_weight.h"
 #include "node/core/second_pass.h"
@@ -14,6 +15,7 @@
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/database/texts.h"
 #include "node/runtime/own_round.h"
+#include "node/runtime/pace.h"
 #include "node/runtime/replica.h"
 #include "node/runtime/round_event.h"
 #include "node/spending/spending.h"
@@ -270,7 +272,9 @@ void Replica::SignStatements() {
 
 void Replica::FlushDue(OpenRound& open) {
   if (!open.round.has_votes()) return open.flush_by_ms.reset();
-  const int64_t latest = now_.monotonic_ms + open.round.MaxHoldMs();
+  const bool is_patient = !IsLargeCouncil(roster_.voters()) && reachability_.IsFullMesh();
+  const int64_t hold_ms = open.round.MaxHoldMs();
+  const int64_t latest = now_.monotonic_ms + (is_patient ? pace::HoldInFullMeshMs(hold_ms) : hold_ms);
   open.flush_by_ms = std::min(latest, open.flush_by_ms.value_or(latest));
   if (now_.monotonic_ms < *open.flush_by_ms) return;
   open.flush_by_ms.reset();

@@ -67,19 +67,6 @@ TEST_F(RoundTest, VotesThatNoNodeWaitsForAreHeldLonger) {
   EXPECT_LT(round_.MaxHoldMs(), longest) << "an echo of another's slot";
 }
 
-TEST_F(RoundTest, VotesDoNotWaitForAMemberWithoutALink) {
-  (void)round_.Start(false);
-  for (int author : {1, 2}) (void)round_.Step(event::ProposeReceived{signed_.Answered(author, id_)});
-  const Verified<Propose> own = signed_.Answered(0, id_);
-  (void)round_.Step(event::ModelFinished{Phase::kAnswer, own->payload});
-  (void)round_.Step(event::ProposeReceived{own});
-  EXPECT_GT(round_.MaxHoldMs(), 1);
-  NodeSet unlinked;
-  unlinked.Add(NodeIndex{3});
-  (void)round_.Step(event::UnlinkedChanged{unlinked});
-  EXPECT_EQ(round_.MaxHoldMs(), 1);
-}
-
 TEST_F(RoundTest, VotesAboutAllMembersAreSentAtOnceAndTogether) {
   (void)round_.Start(false);
   for (int author : {1, 2, 3}) {

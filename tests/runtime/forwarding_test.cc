@@ -136,6 +136,23 @@ TEST_F(Relay, TheQueryLeavesWithTheFirstStatementIfEachPeerHasALinkToItsSponsor)
   EXPECT_THAT(SentToAll({}), ElementsAre(Kind::kQuery, Kind::kSponsor, Kind::kVotes));
 }
 
+TEST_F(Relay, AnEchoWaitsLongerOnlyInAFullMesh) {
+  const auto says_echo_soon = [&](int number) {
+    const RoundId id = Sponsored(number, 1);
+    Step({From(1, signed_.Answered(1, id))});
+    now_ms_ += 5;
+    Step({});
+    return Said<vote::Echo>([](const vote::Echo&) { return true; }) > 0;
+  };
+  Link(1, {0, 2, 3});
+  Link(2, {0, 1, 3});
+  EXPECT_TRUE(says_echo_soon(1)) << "this node lacks a link";
+  Link(3, {0, 1});
+  EXPECT_TRUE(says_echo_soon(2)) << "a peer lacks a link";
+  Link(3, {0, 1, 2});
+  EXPECT_FALSE(says_echo_soon(3));
+}
+
 TEST_F(Relay, TheQueryLeavesImmediatelyIfAPeerDependsOnIt) {
   for (const int peer : {1, 2, 3}) Link(peer, {0});
   EXPECT_THAT(SentToAll({From(1, query_), From(1, signed_.Say(1, Sponsor{id_}))}),

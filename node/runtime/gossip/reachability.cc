@@ -76,6 +76,12 @@ NodeSet Reachability::Connected(int64_t now_ms) const {
   return nodes;
 }
 
+bool Reachability::IsFullMesh() const {
+  const int peers = roster_.n() - 1;
+  const auto has_all = [&](const auto& report) { return report.second.Size() >= peers; };
+  return std::ssize(reports_) == peers && std::ranges::all_of(reports_, has_all);
+}
+
 bool Reachability::HasQuorum(int64_t now_ms) const {
   return Reachable(now_ms).Size() >= roster_.needed_voters();
 }

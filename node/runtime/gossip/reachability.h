@@ -42,6 +42,8 @@ class Reachability {
   NodeSet Connected(int64_t now_ms) const;
   // True if n - f nodes are reachable, including this node.
   bool HasQuorum(int64_t now_ms) const;
+  // True if each node has a link with each other one, by the latest reports.
+  bool IsFullMesh() const;
   // The peer that has relayed the latest heartbeat of the node, if this happened within the window
   // and after the node's own link ended.
   std::optional<NodeIndex> RelayOf(NodeIndex node, int64_t now_ms) const;
