@@ -29,7 +29,7 @@ absl::Status SetCandidates(std::vector<std::string> texts, InquiryRequest& reque
   }
   for (std::string& text : texts) {
     if (text.empty()) return InvalidArgument("an answer is empty");
-    request.candidates.push_back({.text = std::move(text)});
+    request.candidates.emplace_back().text = std::move(text);
   }
   return absl::OkStatus();
 }

@@ -18,7 +18,7 @@ enum class History : uint8_t {
 
 // A question that has passed all steps before its first round.
 struct PlannedTurn {
-  InquiryRequest request;
+  InquiryRequest request{};
   History history = History::kUnchanged;
   StoredTurns before{};    // the conversation that stays if the question has no answer
   MemberList consented{};  // to checks; this lasts as long as the conversation
