@@ -147,7 +147,7 @@ class TableReceivers(unittest.TestCase):
         self.home.run("down")
         second = "--dir", "second"
         self.addCleanup(self.home.run, "down", *second)
-        self.home.up(f"fake-1@{self.models.url_of(1)}", "--no-test", *second)
+        self.home.up(f"fake-1@{self.models.url_of(1)}", "--no-test", "--make-default", *second)
         self.home.run("evaluate", *QUESTION, *second)
         self.check_asked([1], [0, 1])
         self.home.run("evaluate", *QUESTION, expect=USAGE)
