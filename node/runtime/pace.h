@@ -17,7 +17,8 @@ inline constexpr size_t kMaxBatch = 4096;  // inputs
 inline constexpr auto kLongestHold = std::chrono::milliseconds(20);
 
 // If all nodes have direct links, each receives the last proposal at about the same time, and this
-// ends its hold of votes. Longer holds then share more signatures and syncs, and delay no round.
+// ends its hold of votes. Longer holds then share more signatures and syncs. They delay only a
+// phase that ends without some proposal.
 inline int64_t HoldInFullMeshMs(int64_t hold_ms) {
   constexpr int64_t kFactor = 5, kLongestMs = 40;
   return std::min(kFactor * hold_ms, kLongestMs);
