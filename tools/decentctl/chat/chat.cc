@@ -1,12 +1,9 @@
 #include "tools/decentctl/chat/chat.h"
 
 #include <unistd.h>
-#include <wordexp.h>
 
-#include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_split.h"
 #include "node/base/text/text.h"
 #include "node/core/check.h"
 #include "node/council/error_codes.h"
@@ -19,70 +16,18 @@
 #include "tools/decentctl/base/council_choice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/terminal_text.h"
+#include "tools/decentctl/chat/last_turn.h"
 #include "tools/decentctl/rounds/explain_command.h"
-#include "tools/decentctl/view/answer_text.h"
-#include "tools/decentctl/view/member_names.h"
 
 namespace decentd::chat {
 namespace {
 
 constexpr Display kChatDisplay{.in_chat = true};
 constexpr size_t kMaxChanges = 20;  // each has the whole conversation
-constexpr char kMessageChange[] = "your last message", kCheckChange[] = "the check";
+constexpr char kCheckChange[] = "the check";
 constexpr size_t kDigitsOfId = 8;
 
 std::string ShortId(const RoundId& round) { return round.Hex().substr(0, kDigitsOfId); }
-
-// "a, b and c"
-std::string ListWithAnd(const Roster& roster, const MemberList& members) {
-  std::vector<std::string> names = NamesIn(members);
-  const MemberNames labels(&roster);
-  if (names.size() < 2) return labels.List(names);
-  const std::string last = labels(names.back());
-  names.pop_back();
-  return Concat(labels.List(names), " and ", last);
-}
-
-// One path as it is, or else the paths that a shell would find, as after dragging a file here.
-std::vector<std::string> PathsIn(const std::string& words) {
-  wordexp_t found{};
-  if (up::Exists(words) || wordexp(words.c_str(), &found, WRDE_NOCMD) != 0) return {words};
-  std::vector<std::string> paths(found.we_wordv, found.we_wordv + found.we_wordc);
-  wordfree(&found);
-  if (const std::string spaced = Join(paths, " "); paths.empty() || up::Exists(spaced))
-    return {spaced};
-  return paths;
-}
-
-// Spaces separate names as commas do, unless the words are the name of one model.
-MemberOptions MembersIn(const Roster& roster, const std::string& words) {
-  if (FindWantedMember(roster, words).ok()) return {.model = words};
-  const std::vector<std::string> names =
-      absl::StrSplit(words, absl::ByAnyChar(", \t"), absl::SkipEmpty());
-  return {.model = names.empty() ? words : Join(names, ",")};
-}
-
-void ShowLastTurn(const Context& context, const EarlierConversation& conversation) {
-  constexpr size_t kMaxQuestionColumns = 240;
-  const auto turns = conversation.WithoutCheck();
-  const auto question = std::ranges::find(turns.rbegin(), turns.rend(), "user", &ChatMessage::role);
-  const auto count = std::ranges::count(turns, "user", &ChatMessage::role);
-  const Screen screen = Screen::Of(STDERR_FILENO);
-  context.err << screen.Indented(
-      Concat("Continuing \"", TitleOf(conversation.messages()), "\", after ",
-             FormatCount(static_cast<size_t>(count), "message"), "."),
-      0);
-  if (question == turns.rend()) return;
-  const std::string words = PrintableLine(Utf8Prefix(question->content, 4 * kMaxQuestionColumns));
-  context.err << "\n" << screen.Entry("> ", Shorten(words, kMaxQuestionColumns));
-  if (turns.back().role == "assistant")
-    context.out << AnswerText(turns.back().content, context.screen);
-  context.out.flush();
-  if (!conversation.stopped) return;
-  context.err << screen.Indented(
-      "You have stopped this answer. The conversation keeps your message, and /undo removes it.",
-      0);
-}
 
 }  // namespace
 
@@ -268,10 +213,7 @@ bool Chat::Send(std::string text) {
   if (asking == nullptr) return false;
   ChatMessage message{"user", ""};
   AppendDocument({"text/plain", std::move(text)}, std::nullopt, message);
-  std::vector<std::string> paths;
-  for (const Attachment& file : files_) paths.push_back(file.path);
-  for (const Attachment& file : files_)
-    AppendDocument(file.document, NameForModels(file.path, paths), message);
+  files_.AppendTo(message);
   absl::Status valid = CheckQuestion("the message", message.content);
   PlannedTurn turn{.request = NewRequest(), .history = history()};
   turn.request.sampling = options_.sampling;
@@ -289,9 +231,9 @@ bool Chat::Send(std::string text) {
   const AskedTurn asked = AskTurn(*asking, std::move(turn));
   Show(asked, {.is_stored = true});
   if (!asked.turns) return false;
-  files_.clear();
-  const std::string files = paths.empty() ? "" : " with " + Join(paths, ", ");
-  Advance(kMessageChange + files, DecodeConversation(*asked.turns));
+  const std::string files = files_.empty() ? "" : " with " + Join(files_.Paths(), ", ");
+  files_.Clear();
+  Advance("your last message" + files, DecodeConversation(*asked.turns));
   if (const auto* stopped = std::get_if<Failure>(&asked.end)) latest_ = stopped->round;
   return true;
 }
@@ -322,20 +264,15 @@ bool Chat::PickModel(const std::string& words) {
 }
 
 ExitCode Chat::Attach(const std::string& path) {
-  absl::StatusOr<Document> file = ReadUserFile(context_, path, {options_.encoding});
-  if (file.ok() && !file->is_picture() && IsBlank(file->content))
-    file = InvalidArgument(path, " is empty");
-  if (!file.ok()) return context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(file.status())));
-  Say(Concat("Attached ", path, " (", FormatBytes(file->content.size()),
-             ") to your next message."));
-  std::erase_if(files_, [&](const Attachment& earlier) { return earlier.path == path; });
-  files_.push_back({path, *std::move(file)});
+  const absl::StatusOr<size_t> size = files_.Add(context_, path, options_.encoding);
+  if (!size.ok()) return context_.Fail(ExitCode::kUsage, PrintableLine(MessageOf(size.status())));
+  Say(Concat("Attached ", path, " (", FormatBytes(*size), ") to your next message."));
   return ExitCode::kOk;
 }
 
 bool Chat::AttachFiles(const std::string& words) {
   if (words.empty()) {
-    for (const Attachment& file : files_) Say("Attached: " + file.path);
+    for (const std::string& path : files_.Paths()) Say("Attached: " + path);
     return Decline("Add the path of a text, a PDF, an Office file or a picture.");
   }
   bool has_all = true;
@@ -445,13 +382,13 @@ std::optional<Chat::Change> Chat::TakeLastChange() {
   const EarlierConversation& present = conversation_.value();
   std::optional<StoredTurns> before = WithoutLastTurn(present);
   if (!before) return std::nullopt;
-  return Change{present.check.turns.empty() ? kMessageChange : kCheckChange, *std::move(before)};
+  // An earlier check is stored like a message.
+  return Change{present.check.turns.empty() ? "the last turn" : kCheckChange, *std::move(before)};
 }
 
 bool Chat::Undo(const std::string& /*words*/) {
   if (!files_.empty()) {
-    Say(Concat("Removed ", files_.back().path, " from your next message."));
-    files_.pop_back();
+    Say(Concat("Removed ", files_.RemoveLast(), " from your next message."));
     return true;
   }
   if (!conversation_) return Decline("There is nothing to undo.");
@@ -469,18 +406,14 @@ bool Chat::Undo(const std::string& /*words*/) {
     Say(Concat("Removed ", change->name, ". The conversation is empty."));
     return true;
   }
-  const auto turns = conversation_->WithoutCheck();
-  const auto question = std::ranges::find(turns.rbegin(), turns.rend(), "user", &ChatMessage::role);
   Say(Concat("Removed ", change->name, ". The conversation now ends with the turn \"",
-             question == turns.rend() ? "" : TitleOf({*question}), "\"."));
+             TitleOfLastTurn(*conversation_), "\"."));
   return true;
 }
 
 bool Chat::BeginAnew(const std::string& /*words*/) {
   Say("This is a new conversation.");
-  for (const Attachment& file : std::exchange(files_, {})) {
-    Say(Concat("Removed ", file.path, " from your next message."));
-  }
+  while (!files_.empty()) Say(Concat("Removed ", files_.RemoveLast(), " from your next message."));
   // -c will mean the new conversation, and so does a choice since the last turn.
   const bool is_stopped = conversation_ && conversation_->stopped;
   const auto earlier =

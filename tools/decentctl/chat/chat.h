@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
-#include "node/questions/documents/document.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/connection.h"
 #include "tools/decentctl/asking/print_result.h"
 #include "tools/decentctl/asking/turn.h"
 #include "tools/decentctl/base/user_text.h"
+#include "tools/decentctl/chat/attachments.h"
 #include "tools/decentctl/chat/readers.h"
 
 namespace decentd::chat {
@@ -70,10 +70,6 @@ class Chat {
 
  private:
   struct Connection;
-  struct Attachment {
-    std::string path;
-    Document document;
-  };
   // One step that /undo can take back.
   struct Change {
     std::string name;  // as in "Removed the check"
@@ -111,8 +107,8 @@ class Chat {
   Readers readers_;
   std::string label_;
   std::optional<EarlierConversation> conversation_;
-  std::deque<Change> changes_;       // of the conversation; the latest is last
-  std::vector<Attachment> files_;    // for the next message
+  std::deque<Change> changes_;  // of the conversation; the latest is last
+  Attachments files_;
   std::optional<RoundId> latest_;    // the round of the conversation's last turn
   std::optional<RoundId> shown_;     // the round of the last summary
   std::optional<RoundId> proposal_;  // the second pass whose proposal that summary has shown

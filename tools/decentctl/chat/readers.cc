@@ -1,10 +1,12 @@
 #include "tools/decentctl/chat/readers.h"
 
+#include "absl/strings/str_split.h"
 #include "node/base/text/text.h"
 #include "node/questions/asking/council_models.h"
 #include "node/questions/asking/member_limit.h"
 #include "node/questions/asking/policies/solo.h"
 #include "tools/decentctl/asking/member_limit.h"
+#include "tools/decentctl/view/member_names.h"
 
 namespace decentd::chat {
 
@@ -60,6 +62,22 @@ std::vector<std::string> ModelWords(const Roster& roster) {
   }
   words.insert(words.end(), {kAutoModelName, kMergeModelName});
   return words;
+}
+
+MemberOptions MembersIn(const Roster& roster, const std::string& words) {
+  if (FindWantedMember(roster, words).ok()) return {.model = words};
+  const std::vector<std::string> names =
+      absl::StrSplit(words, absl::ByAnyChar(", \t"), absl::SkipEmpty());
+  return {.model = names.empty() ? words : Join(names, ",")};
+}
+
+std::string ListWithAnd(const Roster& roster, const MemberList& members) {
+  std::vector<std::string> names = NamesIn(members);
+  const MemberNames labels(&roster);
+  if (names.size() < 2) return labels.List(names);
+  const std::string last = labels(names.back());
+  names.pop_back();
+  return Concat(labels.List(names), " and ", last);
 }
 
 }  // namespace decentd::chat

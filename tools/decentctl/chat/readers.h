@@ -37,4 +37,10 @@ std::string LabelOf(const Roster& roster, const std::string& mode, const MemberL
 // The words that /model accepts: the council, each member, and the council's other modes.
 std::vector<std::string> ModelWords(const Roster& roster);
 
+// Spaces separate names as commas do, unless the words are the name of one model.
+MemberOptions MembersIn(const Roster& roster, const std::string& words);
+
+// "a, b and c"
+std::string ListWithAnd(const Roster& roster, const MemberList& members);
+
 }  // namespace decentd::chat
