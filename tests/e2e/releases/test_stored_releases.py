@@ -1,5 +1,6 @@
 """The recorded councils and home folders of earlier releases. Their programs are not needed."""
 
+import csv
 import json
 import subprocess
 import unittest
@@ -237,11 +238,14 @@ class StoredReleases(unittest.TestCase):
 
         home.servers[0].requests.clear()
         home.run(*stored_records.BATCH)
+        # The judges of some releases have rejected a stored row.
+        home.run(*stored_records.BATCH, "--min-confidence", "rejected")
         self.assertEqual(
             home.servers[0].requests.count((0, ANSWER)), stored_home.QUESTIONS - stored_home.ASKED
         )
-        labelled = (home.path / "labelled.csv").read_text().splitlines()[1:]
-        self.assertEqual(["Review by" in row for row in labelled], [True] * stored_home.QUESTIONS)
+        rows = csv.DictReader((home.path / "labelled.csv").read_text().splitlines())
+        answered = [row["answer"].startswith("Review by") for row in rows]
+        self.assertEqual(answered, [True] * stored_home.QUESTIONS)
 
         logged = json.loads((home.path / "records.json").read_text())["hook log"]["calls"]
         for old, new in zip(logged, home.json("hook", "log")["calls"], strict=True):
