@@ -39,3 +39,14 @@ class Pods(Life, unittest.TestCase):
         user.sh(accept)
         self.assertEqual(user.ask("decentd-3")["roster_epoch"], 4)
         user.check_rounds(PODS[1])
+
+    def test_a_damaged_database_keeps_its_rounds_without_the_peers(self):
+        user, pod = KubernetesUser(self, self.worker), "decentd-3"
+        user.sh(block_with("vllm.models"))
+        user.ask(pod)
+        user.sh(
+            f"kubectl exec {pod} -- sh -ec 'decentctl db compact; rm data/MANIFEST-*'\n"
+            f"kubectl delete pod/{pod}"
+        )
+        user.sh(block_with("--recover").splitlines()[0])  # the second line would fetch the rounds
+        user.check_rounds(pod)
